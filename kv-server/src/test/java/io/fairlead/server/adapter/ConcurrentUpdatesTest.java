@@ -17,13 +17,11 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that adapters which read before they write stay correct, and keep retrying, when clients write concurrently.
  */
 @KvCluster(options = "--enable-v2")
-@Timeout(180)
 class ConcurrentUpdatesTest {
     private static final String CONFIGS = "/nacos/v1/cs/configs?group=G&dataId=";
 

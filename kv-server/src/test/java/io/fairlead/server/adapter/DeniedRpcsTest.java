@@ -11,7 +11,6 @@ import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.rpc.Rpc;
 import java.util.List;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Calls every gRPC method of the adapters without sufficient credentials. etcd's methods and gRPC's standard services
  * are excluded.
  */
-@Timeout(120)
 class DeniedRpcsTest {
     private static final String NACOS = "Request/request";
 

@@ -41,8 +41,7 @@ class FrameworksTest {
 
     private ClientProgram run(String libraries, String program, String... arguments) throws IOException {
         assumeTrue(
-                Files.exists(CLIENTS.resolve(libraries)),
-                libraries + " is missing; .ci/run installs it in " + CLIENTS);
+                Files.exists(CLIENTS.resolve(libraries)), libraries + " is missing; .ci/run installs it in " + CLIENTS);
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",

@@ -53,7 +53,7 @@ class FullStoreTest {
     private static final String QUOTA = "--quota-backend-bytes=" + QUOTA_BYTES;
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(Duration.ofSeconds(30)).until(condition);
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(condition);
     }
 
     private static Replica replica(EmbeddedMember member) {
@@ -183,7 +183,7 @@ class FullStoreTest {
             await(() ->
                     first.getState().isConnected() && replica(member).standing().hasLeader());
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
+                    .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .until(() -> first.exists("/mine", false) != null);
             assertThat(replica(member).alarms()).containsExactly(AlarmType.NOSPACE);

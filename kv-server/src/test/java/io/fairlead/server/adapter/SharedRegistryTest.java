@@ -7,10 +7,10 @@ import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -20,7 +20,6 @@ import org.xbill.DNS.Type;
 
 /** Tests that all protocol adapters share one service registry. */
 @KvCluster
-@Timeout(180)
 class SharedRegistryTest {
     @Test
     void who_comes_through_one_door_is_found_through_all(EmbeddedKv kv) throws Exception {
@@ -53,7 +52,8 @@ class SharedRegistryTest {
         }
         Message query = Message.newQuery(
                 org.xbill.DNS.Record.newRecord(Name.fromString("shop.public.fairlead."), Type.A, DClass.IN));
-        assertThat(new SimpleResolver(kv.members().get(0).dns()).send(query).sectionToString(Section.ANSWER))
-                .contains(all);
+        SimpleResolver resolver = new SimpleResolver(kv.members().get(0).dns());
+        resolver.setTimeout(Duration.ofSeconds(60));
+        assertThat(resolver.send(query).sectionToString(Section.ANSWER)).contains(all);
     }
 }

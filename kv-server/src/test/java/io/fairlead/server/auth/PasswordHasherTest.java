@@ -92,18 +92,30 @@ class PasswordHasherTest {
 
     @Test
     void a_flood_from_one_place_leaves_the_next_turn_to_others() throws Exception {
+        // The hashing threads block on this future until all requests are queued.
+        CompletableFuture<Boolean> isCancelled = new CompletableFuture<>();
         AtomicInteger done = new AtomicInteger();
         List<CompletableFuture<?>> flood = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             flood.add(passwords
-                    .hashPassword("flooder", () -> false, "x")
+                    .hashPassword("flooder", isCancelled::join, "x")
                     .thenRun(done::incrementAndGet)
                     .toCompletableFuture());
         }
 
-        int before = get(passwords.hashPassword("lone client", () -> false, "x").thenApply(hidden -> done.get()));
+        // Count when the request is dequeued, so that the time to hash it does not matter.
+        AtomicInteger doneBefore = new AtomicInteger();
+        var lone = passwords.hashPassword(
+                "lone client",
+                () -> {
+                    doneBefore.set(done.get());
+                    return false;
+                },
+                "x");
+        isCancelled.complete(false);
+        get(lone);
 
-        assertThat(before).isLessThan(400);
+        assertThat(doneBefore.get()).isLessThan(400);
         get(CompletableFuture.allOf(flood.toArray(CompletableFuture[]::new)));
     }
 }

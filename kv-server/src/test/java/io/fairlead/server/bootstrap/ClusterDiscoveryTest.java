@@ -22,11 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests bootstrapping with etcd's v3 discovery protocol. */
-@Timeout(60)
 class ClusterDiscoveryTest {
     private static OneMember service;
 
@@ -78,7 +76,7 @@ class ClusterDiscoveryTest {
         ServerConfig second = discover("two", 2);
 
         assertThat(second.members()).extracting(ClusterMember::name).containsExactlyInAnyOrder("n1", "n2");
-        assertThat(first.get(30, TimeUnit.SECONDS).clusterId()).isEqualTo(second.clusterId());
+        assertThat(first.get(60, TimeUnit.SECONDS).clusterId()).isEqualTo(second.clusterId());
         assertThatThrownBy(() -> discover("two", 3)).hasMessageContaining("cluster is full");
 
         Files.createFile(directory.resolve("n2/member"));

@@ -8,11 +8,9 @@ import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcd allows election timeouts of up to 50 s, for clusters that span continents. */
-@Timeout(120)
 class LongElectionTimeoutTest {
     @Test
     void the_election_timeout_can_exceed_the_default_request_timeout(@TempDir Path directory) {

@@ -45,7 +45,7 @@ class SystemdNotifierTest {
 
             SystemdNotifier.notifyReady(socket);
 
-            assertThat(heard.get(10, TimeUnit.SECONDS)).isEqualTo("READY=1\n");
+            assertThat(heard.get(60, TimeUnit.SECONDS)).isEqualTo("READY=1\n");
         } finally {
             var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }

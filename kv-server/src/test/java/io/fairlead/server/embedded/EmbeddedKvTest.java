@@ -69,7 +69,7 @@ class EmbeddedKvTest {
     private static void awaitNoOthersThan(Set<Thread> threads) {
         Awaitility.await("threads end")
                 .pollInSameThread()
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> {
                     Set<Thread> left = threads();
                     left.removeAll(threads);
@@ -83,14 +83,14 @@ class EmbeddedKvTest {
         EmbeddedKv.Builder builder = EmbeddedKv.builder().directory(directory);
         try (EmbeddedKv kv = builder.start();
                 Client client = Client.builder().endpoints(kv.endpoints()).build()) {
-            client.getKVClient().put(bytes("a"), bytes("1")).get(30, TimeUnit.SECONDS);
+            client.getKVClient().put(bytes("a"), bytes("1")).get(60, TimeUnit.SECONDS);
         }
 
         try (EmbeddedKv kv = builder.start();
                 Client client = Client.builder().endpoints(kv.endpoints()).build()) {
             assertThat(client.getKVClient()
                             .get(bytes("a"))
-                            .get(30, TimeUnit.SECONDS)
+                            .get(60, TimeUnit.SECONDS)
                             .getCount())
                     .isOne();
         }

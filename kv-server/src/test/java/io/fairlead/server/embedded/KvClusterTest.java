@@ -1,5 +1,6 @@
 package io.fairlead.server.embedded;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.ByteSequence;
@@ -34,14 +35,14 @@ class KvClusterTest {
         client.close();
     }
 
-    private void put(String value) throws Exception {
-        client.getKVClient().put(KEY, bytes(value)).get(30, TimeUnit.SECONDS);
+    private void put(String value) {
+        eventually(() -> client.getKVClient().put(KEY, bytes(value)).get(60, TimeUnit.SECONDS));
     }
 
     private String get() throws Exception {
         return client.getKVClient()
                 .get(KEY)
-                .get(30, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .getKvs()
                 .get(0)
                 .getValue()
@@ -50,7 +51,7 @@ class KvClusterTest {
 
     private static EmbeddedMember awaitLeader(EmbeddedKv kv, List<EmbeddedMember> among) {
         return Awaitility.await("a leader among " + among)
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
                 .until(kv::leader, leader -> leader.filter(among::contains).isPresent())
                 .orElseThrow();
@@ -63,7 +64,7 @@ class KvClusterTest {
     @Test
     void values_are_there_after_the_leader_was_killed(EmbeddedKv kv) throws Exception {
         put("hello");
-        EmbeddedMember leader = kv.leader().orElseThrow();
+        EmbeddedMember leader = awaitLeader(kv, kv.members());
 
         leader.kill();
 
@@ -74,27 +75,28 @@ class KvClusterTest {
 
     @Test
     void a_paused_leader_is_replaced_and_follows_when_it_goes_on(EmbeddedKv kv) throws Exception {
-        EmbeddedMember former = kv.leader().orElseThrow();
+        EmbeddedMember former = awaitLeader(kv, kv.members());
 
         former.pause();
 
         EmbeddedMember next = awaitLeader(kv, others(kv, former));
         former.resume();
         Awaitility.await("the resumed member knows the leader")
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> former.leader() == next.id() || former.leader() == former.id());
+                .until(() -> former.leader() != 0 && former.leader() == next.leader());
     }
 
     @Test
     void a_leader_that_is_cut_off_is_replaced(EmbeddedKv kv) throws Exception {
-        EmbeddedMember former = kv.leader().orElseThrow();
+        EmbeddedMember former = awaitLeader(kv, kv.members());
 
         kv.partition(former);
 
         EmbeddedMember next = awaitLeader(kv, others(kv, former));
         try (Client there = Client.builder().endpoints(next.endpoint()).build()) {
-            there.getKVClient().put(KEY, bytes("from the majority")).get(30, TimeUnit.SECONDS);
+            eventually(() ->
+                    there.getKVClient().put(KEY, bytes("from the majority")).get(60, TimeUnit.SECONDS));
         }
         kv.heal();
         assertThat(get()).isEqualTo("from the majority");
@@ -106,7 +108,7 @@ class KvClusterTest {
         kv.members().get(0).kill();
         kv.members().get(1).stop();
         Awaitility.await("there is no leader")
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> kv.leader().isEmpty());
 

@@ -1,7 +1,10 @@
 package io.fairlead.server.embedded;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -11,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -31,7 +35,7 @@ class LocalKvTest {
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -82,29 +86,53 @@ class LocalKvTest {
     }
 
     private static String take(BlockingQueue<String> queue) throws InterruptedException {
-        return String.valueOf(queue.poll(30, TimeUnit.SECONDS));
+        return String.valueOf(queue.poll(60, TimeUnit.SECONDS));
     }
 
     @Test
     void what_has_a_lease_goes_when_that_is_closed() throws Exception {
-        KvLease lease = get(store.lease(Duration.ofSeconds(60)));
+        KvLease lease = get(store.lease(Duration.ofMinutes(10)));
         get(ages.put("ann", 7, lease));
         assertThat(get(ages.get("ann"))).isPresent();
 
         lease.close();
 
         Awaitility.await("the value is gone")
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> get(ages.get("ann")).isEmpty());
         assertThat(lease.ended()).isDone();
     }
 
     @Test
+    void open_lease_is_renewed_repeatedly(EmbeddedKv kv) throws Exception {
+        EmbeddedMember member = kv.members().get(0);
+        HttpTester http = AdapterSupport.http(member);
+        long id = get(store.lease(Duration.ofHours(1))).id();
+        long grantedNanos = System.nanoTime();
+
+        // This handle renews as often as for a TTL of 2 s, while the real TTL is too long to expire during a pause.
+        try (KvLease lease = new KvLease(member.server().replica(), id, Duration.ofSeconds(2))) {
+            eventually(() -> {
+                Duration elapsed = Duration.ofNanos(System.nanoTime() - grantedNanos);
+                long remainingSeconds = http.send("POST", "/v3/lease/timetolive", "{\"ID\":\"" + id + "\"}")
+                        .json()
+                        .path("TTL")
+                        .asLong();
+                assertThat(elapsed.plusSeconds(remainingSeconds))
+                        .as("time from the grant to the expiry")
+                        .isGreaterThan(Duration.ofHours(1).plusSeconds(2));
+            });
+            assertThat(lease.ended()).isNotDone();
+        }
+    }
+
+    @Test
+    @Tag("extended") // A pause longer than the TTL would expire the lease.
     void a_lease_outlives_its_time_while_the_program_runs() throws Exception {
         try (KvLease lease = get(store.lease(Duration.ofSeconds(2)))) {
             get(ages.put("ann", 7, lease));
 
-            Awaitility.await("twice its time is over")
+            Awaitility.await("more than twice the TTL has passed")
                     .pollDelay(Duration.ofSeconds(5))
                     .until(() -> true);
 
@@ -115,9 +143,9 @@ class LocalKvTest {
 
     @Test
     void a_lock_has_one_holder_and_the_next_one_a_greater_number() throws Exception {
-        KvLock first = get(store.lock("report", Duration.ofSeconds(60)));
+        KvLock first = get(store.lock("report", Duration.ofMinutes(10)));
         CompletableFuture<KvLock> second =
-                store.lock("report", Duration.ofSeconds(60)).toCompletableFuture();
+                store.lock("report", Duration.ofMinutes(10)).toCompletableFuture();
         get(ages.put("time passes", 1));
         assertThat(second).isNotDone();
 

@@ -12,7 +12,9 @@ class PortBlockTest {
             for (int i = 0; i < 300; i++) {
                 try (PortBlock other = PortBlock.take(4)) {
                     assertThat(Math.abs(other.get(0) - kept.get(0))).isGreaterThan(36);
-                    assertThat(other.get(3)).as("below the ephemeral port range").isLessThan(32_768);
+                    assertThat(other.get(3))
+                            .as("below the ephemeral port range")
+                            .isLessThan(32_768);
                 }
             }
         }

@@ -22,11 +22,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests requests that arrive before a new cluster has raised its feature level. */
-@Timeout(120)
 class NewClusterGateTest {
     @TempDir
     Path directory;
@@ -59,17 +57,17 @@ class NewClusterGateTest {
 
     @Test
     void requests_before_the_first_election_get_all_features() {
-        // With this election timeout, requests wait long enough for the second member to start.
-        try (Server first = start(0, 3000)) {
+        // Requests wait for four election timeouts, which leaves the second member time to start and campaign.
+        try (Server first = start(0, 6000)) {
             var user = post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
             var token = post("/auth/v1/tokens", "{\"name\":\"deploy\",\"role\":\"root\"}");
-            try (Server second = start(1, 3000)) {
+            try (Server second = start(1, 1000)) {
                 assertThat(user.join().status()).isEqualTo(200);
                 assertThat(token.join().status()).as(token.join().body()).isBetween(200, 201);
                 assertThat(SaslSecrets.of(
                                 requireNonNull(first.replica().accounts().user("root"))))
                         .isPresent();
-                assertThat(second.led()).isDone();
+                assertThat(second.led()).succeedsWithin(Duration.ofSeconds(60));
             }
         }
     }
@@ -98,7 +96,7 @@ class NewClusterGateTest {
 
     @Test
     void writes_and_linearizable_reads_before_the_election_wait_for_the_level() {
-        try (Server first = start(0, 3000)) {
+        try (Server first = start(0, 6000)) {
             Replica replica = first.replica();
             var written =
                     replica.write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance());
@@ -114,11 +112,11 @@ class NewClusterGateTest {
                     Replica.Freshness.LINEARIZABLE,
                     Replica.Length.SHORT,
                     KvStore::featureLevel);
-            try (Server second = start(1, 3000)) {
+            try (Server second = start(1, 1000)) {
                 assertThat(written.toCompletableFuture().join().isError()).isFalse();
                 assertThat(levelAtWrite.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);
                 assertThat(levelAtRead.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);
-                assertThat(second.led()).isDone();
+                assertThat(second.led()).succeedsWithin(Duration.ofSeconds(60));
             }
         }
     }

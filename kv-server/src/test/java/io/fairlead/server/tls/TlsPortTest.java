@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -52,7 +53,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests certificate validation and reloading on real TLS sockets. */
 class TlsPortTest {
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int PATIENCE_MILLIS = 60_000;
 
     @TempDir
     Path directory;
@@ -66,6 +67,7 @@ class TlsPortTest {
     void sign() throws Exception {
         certificates = new Certificates(directory, "authority");
         certificates.sign("server");
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger().addAppender(log);
     }

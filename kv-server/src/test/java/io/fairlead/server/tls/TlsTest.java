@@ -1,5 +1,6 @@
 package io.fairlead.server.tls;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static io.fairlead.server.TestMember.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -334,14 +336,16 @@ class TlsTest {
                     "--peer-client-key-file=" + certificates.key("caller"),
                     "--peer-cert-allowed-cn=caller,member");
         }
-        three.get(0).put("before");
+        eventually(() -> three.get(0).put("before"));
         assertThat(three).allMatch(member -> member.has("before"));
-        OneMember leader = three.stream().filter(OneMember::leads).findFirst().orElseThrow();
+        OneMember leader = Awaitility.await()
+                .until(() -> three.stream().filter(OneMember::leads).findFirst(), Optional::isPresent)
+                .orElseThrow();
 
         leader.close();
 
         OneMember next = three.get((three.indexOf(leader) + 1) % 3);
-        next.put("after");
+        eventually(() -> next.put("after"));
         assertThat(next.has("before")).isTrue();
     }
 

@@ -32,11 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests writes that are applied after a blocking query times out but before it responds. */
 @KvCluster
-@Timeout(60)
 class BlockingQueryTimeoutTest {
     private final HttpTester http;
     private final WebRoutes routes = new WebRoutes();

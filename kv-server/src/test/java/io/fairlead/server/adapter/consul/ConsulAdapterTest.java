@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,11 +22,9 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the basic service, key, session and transaction endpoints of the Consul API. */
 @KvCluster(options = "--registry-check-allow=127.0.0.0/8")
-@Timeout(120)
 class ConsulAdapterTest {
     private HttpTester http;
 
@@ -54,7 +53,7 @@ class ConsulAdapterTest {
 
     private static void await(String what, BooleanSupplier condition) {
         Awaitility.await(what)
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(50))
                 .until(condition::getAsBoolean);
     }
@@ -64,7 +63,7 @@ class ConsulAdapterTest {
     @Test
     void a_service_passes_while_it_says_so_and_is_still_known_when_it_does_not() {
         register("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Port\":80,\"Tags\":[\"v1\"],"
-                + "\"Meta\":{\"zone\":\"a\"},\"Check\":{\"TTL\":\"2s\"},\"Checks\":null}");
+                + "\"Meta\":{\"zone\":\"a\"},\"Check\":{\"TTL\":\"1h\"},\"Checks\":null}");
         assertThat(passing("orders")).isEmpty();
 
         assertThat(http.send("PUT", "/v1/agent/check/pass/service:o1?note=fine").status())
@@ -77,13 +76,18 @@ class ConsulAdapterTest {
         assertThat(entry.at("/Service/Meta/zone").asText()).isEqualTo("a");
         assertThat(entry.at("/Checks/1/Definition").isObject()).isTrue();
 
+        register("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Check\":{\"TTL\":\"2s\"}}");
+        http.send("PUT", "/v1/agent/check/pass/service:o1");
         await("the TTL check expires", () -> passing("orders").isEmpty());
         JsonNode silent = get("/v1/health/service/orders").get(0);
         assertThat(silent.at("/Checks/1/Status").asText()).isEqualTo("critical");
         assertThat(silent.at("/Checks/1/Output").asText()).startsWith("TTL expired");
 
-        http.send("PUT", "/v1/agent/check/pass/service:o1");
-        assertThat(passing("orders")).containsExactly("o1");
+        // Retry, because the short TTL can expire again between the two requests.
+        eventually(() -> {
+            http.send("PUT", "/v1/agent/check/pass/service:o1");
+            assertThat(passing("orders")).containsExactly("o1");
+        });
         http.send("PUT", "/v1/agent/service/deregister/o1");
         assertThat(get("/v1/health/service/orders")).isEmpty();
     }
@@ -121,7 +125,7 @@ class ConsulAdapterTest {
 
     @Test
     void members_ask_a_service_that_wants_it() throws Exception {
-        AtomicInteger status = new AtomicInteger(200);
+        AtomicInteger status = new AtomicInteger(500);
         HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.createContext("/health", exchange -> {
             exchange.sendResponseHeaders(status.get(), -1);
@@ -133,6 +137,7 @@ class ConsulAdapterTest {
             register("{\"Name\":\"web\",\"Address\":\"127.0.0.1\",\"Port\":" + port
                     + ",\"Check\":{\"HTTP\":\"http://127.0.0.1:" + port + "/health\",\"Interval\":\"1s\"}}");
             assertThat(passing("web")).isEmpty();
+            status.set(200);
             await("the HTTP check passes", () -> passing("web").contains("web"));
 
             status.set(500);
@@ -274,8 +279,8 @@ class ConsulAdapterTest {
 
     @Test
     void a_lock_has_one_holder_until_he_lets_go() {
-        String ann = session("{\"Name\":\"ann\",\"TTL\":\"10s\"}");
-        String ben = session("{\"Name\":\"ben\",\"TTL\":\"10s\"}");
+        String ann = session("{\"Name\":\"ann\",\"TTL\":\"1h\"}");
+        String ben = session("{\"Name\":\"ben\",\"TTL\":\"1h\"}");
 
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=" + ann, "ann").body()).isEqualTo("true");
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=" + ben, "ben").body()).isEqualTo("false");
@@ -290,22 +295,22 @@ class ConsulAdapterTest {
 
     @Test
     void a_lock_rests_when_its_holder_is_destroyed() {
-        String ann = session("{\"TTL\":\"10s\",\"LockDelay\":\"1s\",\"Behavior\":\"delete\"}");
+        String ann = session("{\"TTL\":\"1h\",\"LockDelay\":\"1s\",\"Behavior\":\"delete\"}");
         String ben = session("{}");
         http.send("PUT", "/v1/kv/resting?acquire=" + ann, "ann");
 
+        long startNanos = System.nanoTime();
         http.send("PUT", "/v1/session/destroy/" + ann);
 
         assertThat(http.send("GET", "/v1/kv/resting").status())
                 .as("the key is deleted with its session")
                 .isEqualTo(404);
-        assertThat(http.send("PUT", "/v1/kv/resting?acquire=" + ben, "ben").body())
-                .isEqualTo("false");
         await(
                 "the delay is over",
                 () -> http.send("PUT", "/v1/kv/resting?acquire=" + ben, "ben")
                         .body()
                         .equals("true"));
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
         assertThat(http.send("PUT", "/v1/session/renew/" + ann).status()).isEqualTo(404);
         assertThat(get("/v1/session/info/" + ann)).isEmpty();
     }

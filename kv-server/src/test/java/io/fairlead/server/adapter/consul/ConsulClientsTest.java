@@ -35,11 +35,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests unmodified Consul clients for the JVM, including during a leader failure. */
-@KvCluster(members = 3)
-@Timeout(180)
+@KvCluster(members = 3, options = "--election-timeout=1000")
 class ConsulClientsTest {
     private static ConsulClient client(EmbeddedMember member) {
         return new ConsulClient(
@@ -74,13 +72,13 @@ class ConsulClientsTest {
         service.setPort(8080);
         service.setTags(List.of("v1"));
         NewService.Check check = new NewService.Check();
-        check.setTtl("60s");
+        check.setTtl("600s");
         service.setCheck(check);
         client.agentServiceRegister(service);
         client.agentCheckPass("service:orders-1");
         client.setKVValue("config/orders", "{\"a\": 1}");
         NewSession session = new NewSession();
-        session.setTtl("60s");
+        session.setTtl("600s");
         String holder = client.sessionCreate(session, QueryParams.DEFAULT).getValue();
         PutParams lock = new PutParams();
         lock.setAcquireSession(holder);
@@ -133,7 +131,7 @@ class ConsulClientsTest {
                     .setId("carts-1")
                     .setAddress("10.0.0.2")
                     .setPort(80)
-                    .setCheckOptions(new CheckOptions().setTtl("60s"))));
+                    .setCheckOptions(new CheckOptions().setTtl("600s"))));
             get(client.passCheck("service:carts-1"));
 
             Awaitility.await("the watch reports the instance")

@@ -16,13 +16,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that {@code X-Consul-Index} and the other query headers are correct on every member. */
 @Tag("extended")
 @KvCluster(members = 2)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(120)
 class ConsulIndexesTest {
     private final EmbeddedKv kv;
     private final ConsulCalls one;

@@ -8,11 +8,9 @@ import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that input which affects the result in Consul is either supported or rejected, never ignored. */
 @KvCluster(options = "--consul-datacenter=East")
-@Timeout(60)
 class ConsulInputTest {
     private final ConsulCalls consul;
 

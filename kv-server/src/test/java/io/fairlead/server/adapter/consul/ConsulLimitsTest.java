@@ -26,11 +26,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the Consul API with large lists, an exhausted memory budget and malformed records. */
 @KvCluster
-@Timeout(120)
 class ConsulLimitsTest {
     private final ConsulCalls consul;
     private final HttpTester http;

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests Consul nodes in the agent, catalog, health and transaction endpoints. The test acts as a proxy to simulate
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("extended")
 @KvCluster(options = "--trusted-proxies=127.0.0.1,10.9.0.0/16")
-@Timeout(60)
 class ConsulNodesTest {
     private static final String NO_HOST = "unknown";
 

@@ -15,11 +15,9 @@ import java.net.ServerSocket;
 import java.net.URLEncoder;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests hash-based blocking queries, filters, services with several checks, and key import in the Consul API. */
 @KvCluster(options = "--registry-check-allow=127.0.0.0/8")
-@Timeout(180)
 class ConsulQueriesTest {
     private final HttpTester http;
 

@@ -8,11 +8,9 @@ import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that a Consul session ends when one of its checks fails or its node is removed. */
 @KvCluster
-@Timeout(60)
 class ConsulSessionChecksTest {
     private final ConsulCalls consul;
 

@@ -16,7 +16,6 @@ import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.Teams;
@@ -33,12 +32,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests permissions in the Consul and etcd v2 APIs, with two teams, a read-only user and an anonymous caller. */
 @Tag("extended")
-@Timeout(60)
 class ConsulTeamsTest {
     private static final String FILTERED = "X-Consul-Results-Filtered-By-ACLs";
     private static final String[] ANONYMOUS = {};
@@ -269,7 +266,7 @@ class ConsulTeamsTest {
     void a_forbidden_service_looks_empty_and_is_named_in_the_audit_log() {
         assertThat(get(as("a"), "/v1/health/service/b-audited").body()).isEqualTo("[]");
 
-        AdapterSupport.eventually(() -> assertThat(auditLog).content().containsPattern("b-audited.*permission denied"));
+        eventually(() -> assertThat(auditLog).content().containsPattern("b-audited.*permission denied"));
     }
 
     @Test

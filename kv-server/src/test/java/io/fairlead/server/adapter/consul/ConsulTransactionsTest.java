@@ -23,13 +23,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Consul's transactions, key calls and sessions are atomic, under contention and through members that lag. */
 @KvCluster(
         members = 3,
         options = {"--election-timeout=1000", "--heartbeat-interval=100"})
-@Timeout(180)
 class ConsulTransactionsTest {
     private static final String NO_DELAY = "{'LockDelay':'0s'}";
 
@@ -165,7 +163,7 @@ class ConsulTransactionsTest {
         AtomicInteger acquired = new AtomicInteger();
 
         concurrently(8, i -> {
-            String session = any(i).session("{'TTL':'60s','Behavior':'delete'}");
+            String session = any(i).session("{'TTL':'600s','Behavior':'delete'}");
             for (int round = 0; round < 15; round++) {
                 if (i >= 4) {
                     assertThat(any(i).put("counted?flags=" + i, "v" + round)).isTrue();
@@ -208,7 +206,7 @@ class ConsulTransactionsTest {
 
     @Test
     void delete_tree_removes_locks_but_keeps_later_sets_and_running_lock_delays() {
-        String holder = leader.session("{'TTL':'60s'}");
+        String holder = leader.session("{'TTL':'600s'}");
         String ended = leader.session("{'LockDelay':'60s'}");
         String next = leader.session(NO_DELAY);
         leader.put("tree/held?flags=7&acquire=" + holder, "");
@@ -231,10 +229,10 @@ class ConsulTransactionsTest {
 
     @Test
     void destroying_a_session_does_not_release_a_lock_that_it_has_handed_over() {
-        String second = leader.session("{'TTL':'60s'}");
+        String second = leader.session("{'TTL':'600s'}");
         for (int round = 0; round < 25; round++) {
             String key = "handed/" + round;
-            String first = leader.session("{'TTL':'60s','LockDelay':'0s'}");
+            String first = leader.session("{'TTL':'600s','LockDelay':'0s'}");
             leader.put(key + "?acquire=" + first, "");
 
             List<Answer> answers = concurrently(
@@ -312,7 +310,7 @@ class ConsulTransactionsTest {
         String next = leader.session(NO_DELAY);
         for (boolean expires : List.of(true, false)) {
             String key = "ended/" + expires;
-            String session = leader.session("{'TTL':'60s'}");
+            String session = leader.session("{'TTL':'600s','LockDelay':'60s'}");
             leader.put(key + "?acquire=" + session, "a");
             leader.put(key, "b");
             long held = leader.entry(key).path("ModifyIndex").asLong();
@@ -334,7 +332,7 @@ class ConsulTransactionsTest {
 
     @Test
     void an_expired_session_with_behavior_delete_takes_flags_and_lock_index_along() {
-        String session = leader.session("{'TTL':'60s','Behavior':'delete'}");
+        String session = leader.session("{'TTL':'600s','Behavior':'delete'}");
         leader.put("gone/held?flags=3&acquire=" + session, "a");
         leader.put("gone/held?flags=4", "b");
         leader.put("gone/released?acquire=" + session, "a");
@@ -350,7 +348,7 @@ class ConsulTransactionsTest {
 
     @Test
     void sessions_are_renewed_released_and_destroyed_while_the_store_is_full() {
-        String session = leader.session("{'TTL':'60s'}");
+        String session = leader.session("{'TTL':'600s'}");
         leader.put("full/a?acquire=" + session, "");
         leader.put("full/b?acquire=" + session, "");
         String alarm = "{\"action\":\"%s\",\"memberID\":1,\"alarm\":\"NOSPACE\"}";

@@ -15,10 +15,8 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the parsing, evaluation and limits of Consul's {@code ?filter=} expressions. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FilterExpressionTest {
     private static final JsonNode ENTRY = JsonNodeFactory.instance.objectNode().put("ID", "web-1");
 

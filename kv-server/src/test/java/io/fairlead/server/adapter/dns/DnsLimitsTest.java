@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.DClass;
@@ -30,7 +29,6 @@ import org.xbill.DNS.Type;
 
 @KvCluster
 @Tag("extended")
-@Timeout(120)
 class DnsLimitsTest {
     private static Socket connect(EmbeddedMember member) throws IOException {
         Socket socket = new Socket();

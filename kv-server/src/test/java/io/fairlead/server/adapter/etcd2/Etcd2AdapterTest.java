@@ -26,12 +26,10 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the etcd v2 keys API, including a comparison with a real etcd that still supports it. */
 @KvCluster
-@Timeout(240)
 class Etcd2AdapterTest {
     private static final List<String> CALLS = List.of(
             "GET ?sorted=true",

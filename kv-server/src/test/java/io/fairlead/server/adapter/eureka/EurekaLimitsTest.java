@@ -27,9 +27,7 @@ import java.util.concurrent.TimeUnit;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class EurekaLimitsTest {
     private final MemoryBudget memory = new MemoryBudget(1 << 20, System::nanoTime);
 

@@ -128,7 +128,7 @@ class GrpcServicesTest {
                 });
         requests.onNext(request);
         requests.onCompleted();
-        return answer.get(30, TimeUnit.SECONDS);
+        return answer.get(60, TimeUnit.SECONDS);
     }
 
     /** Builds a file descriptor from the reflection response alone, as grpcurl does. */

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests the Nacos admin API. The tests share a cluster, so those that enable authentication or stop members run last.
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 @KvCluster(members = 3)
 @Tag("extended")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(180)
 class NacosAdminTest {
     private static final String CONFIG = "/v3/admin/cs/config";
 

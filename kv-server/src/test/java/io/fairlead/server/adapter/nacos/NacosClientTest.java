@@ -1,11 +1,11 @@
 package io.fairlead.server.adapter.nacos;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alibaba.nacos.api.NacosFactory;
 import com.alibaba.nacos.api.config.ConfigService;
 import com.alibaba.nacos.api.config.listener.AbstractListener;
-import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.listener.NamingEvent;
 import com.alibaba.nacos.api.naming.pojo.Instance;
@@ -24,29 +24,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the unmodified Nacos Java client, including during a leader failure. */
-@KvCluster(members = 3)
-@Timeout(180)
+@KvCluster(members = 3, options = "--election-timeout=1000")
+@ExtendWith(NacosClientSettings.class)
 class NacosClientTest {
-    private static final String OFFSET = "nacos.server.grpc.port.offset";
-
-    /** Three members cannot all have Nacos' usual ports on one machine: here gRPC is where everything is. */
-    @BeforeAll
-    static void useOnePort() {
-        System.setProperty(OFFSET, "0");
-    }
-
-    @AfterAll
-    static void useTwoPorts() {
-        System.clearProperty(OFFSET);
-    }
-
     private static Properties servers(EmbeddedKv kv) {
         Properties properties = new Properties();
         properties.put(
@@ -72,14 +57,14 @@ class NacosClientTest {
         NamingService consumer = NacosFactory.createNamingService(servers(kv));
         try {
             BlockingQueue<List<String>> told = new LinkedBlockingQueue<>();
-            provider.registerInstance("orders", "10.0.0.1", 8080);
+            eventually(() -> provider.registerInstance("orders", "10.0.0.1", 8080));
             consumer.subscribe("orders", event -> told.add(hosts(((NamingEvent) event).getInstances())));
             awaitNext(told, List.of("10.0.0.1"));
 
             AdapterSupport.leader(kv).kill();
 
             NamingService second = NacosFactory.createNamingService(servers(kv));
-            second.registerInstance("orders", "10.0.0.2", 8080);
+            eventually(() -> second.registerInstance("orders", "10.0.0.2", 8080));
             List<String> next = told.poll(60, TimeUnit.SECONDS);
             while (next != null && next.size() < 2) {
                 assertThat(next).as("the first instance stays registered").contains("10.0.0.1");
@@ -104,14 +89,14 @@ class NacosClientTest {
         NamingService provider =
                 NacosFactory.createNamingService(home.endpoint().getAuthority());
         try {
-            provider.registerInstance("offline", "10.0.0.1", 8080);
+            eventually(() -> provider.registerInstance("offline", "10.0.0.1", 8080));
             assertThat(http.send("PUT", instance + "&enabled=false").status()).isEqualTo(200);
             long disabled = http.send("GET", record).json().get("revision").asLong();
 
             home.stop();
             home.start();
 
-            AdapterSupport.eventually(() -> assertThat(
+            eventually(() -> assertThat(
                             http.send("GET", record).json().get("revision").asLong())
                     .isGreaterThan(disabled));
             assertThat(http.send("GET", instance).json().get("enabled").asBoolean())
@@ -173,7 +158,7 @@ class NacosClientTest {
                     heard.add(content);
                 }
             });
-            assertThat(configs.publishConfig("app.yaml", "G", "a: 1", "yaml")).isTrue();
+            publish(configs, "a: 1");
             awaitNext(heard, "a: 1");
 
             AdapterSupport.leader(kv).kill();
@@ -182,19 +167,17 @@ class NacosClientTest {
             awaitNext(heard, "a: 2");
             assertThat(configs.publishConfigCas("app.yaml", "G", "a: 3", "another", "yaml"))
                     .isFalse();
-            assertThat(configs.getConfig("app.yaml", "G", 10_000)).isEqualTo("a: 2");
+            assertThat(configs.getConfig("app.yaml", "G", 60_000)).isEqualTo("a: 2");
             assertThat(configs.removeConfig("app.yaml", "G")).isTrue();
-            assertThat(configs.getConfig("app.yaml", "G", 10_000)).isNull();
+            assertThat(configs.getConfig("app.yaml", "G", 60_000)).isNull();
         } finally {
             configs.shutDown();
         }
     }
 
     /** Publishes with retries, because the client fails while it is disconnected or the cluster has no leader. */
-    private static void publish(ConfigService configs, String content) throws NacosException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!configs.publishConfig("app.yaml", "G", content, "yaml") && System.nanoTime() < end) {
-            Thread.onSpinWait();
-        }
+    private static void publish(ConfigService configs, String content) {
+        eventually(() -> assertThat(configs.publishConfig("app.yaml", "G", content, "yaml"))
+                .isTrue());
     }
 }

@@ -19,11 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the Nacos HTTP API that scripts and 1.x clients use. */
 @KvCluster(options = "--trusted-proxies=127.0.0.1")
-@Timeout(180)
 class NacosHttpTest {
     private final HttpTester http;
 
@@ -46,11 +44,15 @@ class NacosHttpTest {
                                 "POST",
                                 "ns/instance",
                                 instance
-                                        + "&metadata=preserved.heart.beat.timeout=1000,preserved.ip.delete.timeout=8000")
+                                        + "&metadata=preserved.heart.beat.timeout=1000,preserved.ip.delete.timeout=600000")
                         .body())
                 .isEqualTo("ok");
         eventually(() -> assertThat(list("silent&groupName=G").findValuesAsText("healthy"))
                 .containsExactly("false"));
+        send(
+                "POST",
+                "ns/instance",
+                instance + "&metadata=preserved.heart.beat.timeout=1000,preserved.ip.delete.timeout=3000");
         eventually(() -> assertThat(list("G@@silent").path("hosts")).isEmpty());
 
         assertThat(send("PUT", "ns/instance/beat?" + instance, "")

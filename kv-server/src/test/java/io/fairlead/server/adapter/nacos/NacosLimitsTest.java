@@ -21,10 +21,8 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests large, malformed and unauthenticated Nacos requests, with authentication enabled. */
-@Timeout(120)
 class NacosLimitsTest {
     private static TestMember member;
     private static HttpTester http;

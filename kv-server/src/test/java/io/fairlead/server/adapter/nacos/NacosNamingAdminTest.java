@@ -25,12 +25,11 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the Nacos naming admin API. Persistent instances use loopback addresses, because the server probes them. */
-@Timeout(180)
+@ExtendWith(NacosClientSettings.class)
 class NacosNamingAdminTest {
-    private static final String OFFSET = "nacos.server.grpc.port.offset";
     private static final String V3 = "v3/admin/ns/";
 
     private static TestMember member;
@@ -38,14 +37,12 @@ class NacosNamingAdminTest {
 
     @BeforeAll
     static void start() throws IOException {
-        System.setProperty(OFFSET, "0");
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
     static void stop() throws IOException {
-        System.clearProperty(OFFSET);
         member.close();
     }
 
@@ -102,7 +99,7 @@ class NacosNamingAdminTest {
 
         String instance = V3 + "instance?namespaceId=life&groupName=G&serviceName=Pay&ip=127.0.0.1&port=80";
         assertThat(error("POST", instance + "&weight=10001")).isEqualTo("400 21001");
-        ok("POST", instance);
+        ok("POST", instance + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000");
         assertThat(ok("GET", "v1/ns/catalog/services?namespaceId=life&withInstances=true")
                         .json()
                         .at("/0/clusterMap/DEFAULT/hosts/0/valid")

@@ -37,12 +37,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests permissions in the Nacos API, with teams that have one grant each, a read-only user and anonymous callers. */
-@Timeout(180)
+@ExtendWith(NacosClientSettings.class)
 class NacosTeamsTest {
-    private static final String OFFSET = "nacos.server.grpc.port.offset";
     private static final String GROUP = "DEFAULT_GROUP";
     private static final Payload EMPTY = Payload.getDefaultInstance();
 
@@ -56,7 +55,6 @@ class NacosTeamsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        System.setProperty(OFFSET, "0");
         member = new TestMember("--bcrypt-cost=4");
         http = new HttpTester(member.port());
         teams = Teams.enable(http).role("open", "read service open").anonymous("nacos", "open");
@@ -68,7 +66,6 @@ class NacosTeamsTest {
 
     @AfterAll
     static void stop() throws IOException {
-        System.clearProperty(OFFSET);
         member.close();
     }
 

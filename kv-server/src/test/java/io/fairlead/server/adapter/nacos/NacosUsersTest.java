@@ -12,14 +12,13 @@ import io.fairlead.server.TestMember;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests that the Nacos client authenticates and is limited to its user's permissions. */
-@Timeout(180)
+@ExtendWith(NacosClientSettings.class)
 class NacosUsersTest {
     @Test
     void a_registration_that_was_denied_is_not_kept_alive() throws Exception {
-        System.setProperty("nacos.server.grpc.port.offset", "0");
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             AdapterSupport.enableUsers(http, "@sys/registry/instances/public/DEFAULT_GROUP/own/");
@@ -49,8 +48,6 @@ class NacosUsersTest {
             } finally {
                 naming.shutDown();
             }
-        } finally {
-            System.clearProperty("nacos.server.grpc.port.offset");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.rest;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,11 +11,9 @@ import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -253,16 +252,21 @@ class ConfigRoutesTest {
     void who_waits_is_answered_when_something_else_is_published() {
         done("PUT", "polled.yml", "a: 1\n");
         assertThat(get("polled.yml?known=1&wait=10ms").status()).isEqualTo(304);
-        double before = member.metric("fairlead_watchers");
+        awaitWatchers("polled.yml", 0);
 
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> get("polled.yml?wait=5m", "if-none-match", "\"1\""));
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> member.metric("fairlead_watchers") > before);
+        awaitWatchers("polled.yml", 1);
         assertThat(waiting).isNotDone();
         done("PUT", "polled.yml", "a: 2\n");
 
         assertThat(waiting.join().body()).isEqualTo("a: 2\n");
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> member.metric("fairlead_watchers") == before);
+        awaitWatchers("polled.yml", 0);
+    }
+
+    private static void awaitWatchers(String document, int count) {
+        eventually(() ->
+                assertThat(get(document + "/readers").json().get("watchers")).hasSize(count));
     }
 
     @Test

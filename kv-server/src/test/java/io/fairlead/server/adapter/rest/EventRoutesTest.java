@@ -31,10 +31,11 @@ class EventRoutesTest {
     }
 
     private static long register(String service, String id, String more) {
+        String ttl = more.contains("ttlSeconds") ? "" : ",\"ttlSeconds\":3600";
         JsonNode answer = http.send(
                         "PUT",
                         SERVICES + service + "/instances/" + id,
-                        "{\"host\":\"10.1.0.7\",\"port\":8080" + more + "}")
+                        "{\"host\":\"10.1.0.7\",\"port\":8080" + ttl + more + "}")
                 .json();
         return answer.get("revision").asLong();
     }
@@ -68,8 +69,8 @@ class EventRoutesTest {
     @Test
     void one_asks_later_who_has_left_and_why() {
         long first = register("asked", "a", "");
-        register("asked", "b", ",\"ttlSeconds\":2");
         leave("asked", "a", "upgraded");
+        register("asked", "b", ",\"ttlSeconds\":2");
         member.awaitGone("@sys/registry/instances/public/DEFAULT_GROUP/asked/b");
 
         JsonNode events = http.send("GET", "/registry/v1/events?service=asked&from=" + first)
@@ -77,8 +78,8 @@ class EventRoutesTest {
                 .get("events");
 
         assertThat(events.findValuesAsText("kind"))
-                .containsExactly("registered", "registered", "changed", "left", "left");
-        assertThat(events.get(3).get("why").asText()).isEqualTo("upgraded");
+                .containsExactly("registered", "changed", "left", "registered", "left");
+        assertThat(events.get(2).get("why").asText()).isEqualTo("upgraded");
         assertThat(events.get(4).get("why").asText()).isEqualTo("heartbeat TTL expired");
         assertThat(System.currentTimeMillis() - events.get(4).get("atMillis").asLong())
                 .isBetween(-1_000L, 60_000L);

@@ -30,7 +30,10 @@ class ReleaseRoutesTest {
     }
 
     private static void register(String service, String id) {
-        assertThat(http.send("PUT", SERVICES + service + "/instances/" + id, "{\"host\":\"10.1.0.7\"}")
+        assertThat(http.send(
+                                "PUT",
+                                SERVICES + service + "/instances/" + id,
+                                "{\"host\":\"10.1.0.7\",\"ttlSeconds\":3600}")
                         .status())
                 .isEqualTo(200);
     }

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.rest;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.HttpTester;
@@ -21,12 +22,13 @@ class SelfPreservationRoutesTest {
     void they_stay_listed_until_somebody_says_that_they_are_gone() throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
+            // Use distinct hosts, because slow registrations from one address would look like a crash loop.
             for (int i = 0; i < 10; i++) {
-                http.send("PUT", SERVICE + "/instances/" + i, "{\"host\":\"10.0.0.1\",\"ttlSeconds\":2}");
+                http.send("PUT", SERVICE + "/instances/" + i, "{\"host\":\"10.0.0." + (i + 1) + "\",\"ttlSeconds\":2}");
             }
 
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
+                    .atMost(Duration.ofSeconds(60))
                     .until(() -> http.send("GET", "/registry/v1/brake")
                                     .json()
                                     .get("held")
@@ -35,7 +37,8 @@ class SelfPreservationRoutesTest {
             List<String> stay = http.send("GET", SERVICE).json().findValuesAsText("id");
             // Up to three instances may expire before self-preservation starts.
             assertThat(stay).hasSizeGreaterThanOrEqualTo(7);
-            assertThat(member.metric("fairlead_registry_held_instances")).isGreaterThan(0);
+            eventually(() -> assertThat(member.metric("fairlead_registry_held_instances"))
+                    .isGreaterThan(0));
             assertThat(http.send("POST", SERVICE + "/instances/" + stay.get(0) + "/heartbeat")
                             .status())
                     .isEqualTo(204);

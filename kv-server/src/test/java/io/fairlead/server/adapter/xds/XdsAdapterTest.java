@@ -33,10 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the xDS adapter with gRPC's xDS resolver and with Envoy's protobuf messages. */
-@Timeout(240)
 class XdsAdapterTest {
     private static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
     private static final String SECRETS = "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret";
@@ -70,7 +68,7 @@ class XdsAdapterTest {
                     .build();
             try {
                 eventually(() -> assertThat(answering(channel)).hasSize(2));
-                offer(http, others.get(0), "UP", 9);
+                eventually(() -> offer(http, others.get(0), "UP", 9));
                 long light = others.get(1).server().replica().memberId();
                 // The instance with the lower weight should get about 20 of 200 requests, or 100 if weights were
                 // ignored.
@@ -106,7 +104,7 @@ class XdsAdapterTest {
                 .setSerializable(true)
                 .build();
         return Stream.generate(() -> KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .range(any)
                 .getHeader()
                 .getMemberId());

@@ -22,11 +22,9 @@ import org.apache.curator.x.discovery.ServiceDiscovery;
 import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceInstance;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests unmodified Apache Curator recipes during a leader failure. */
-@KvCluster(members = 3)
-@Timeout(240)
+@KvCluster(members = 3, options = "--election-timeout=1000")
 class CuratorTest {
     static CuratorFramework connect(EmbeddedKv kv, int timeoutMillis) throws InterruptedException {
         CuratorFramework client = CuratorFrameworkFactory.newClient(

@@ -34,12 +34,11 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests ZooKeeper's guarantees for sessions, ordering and watches with the standard ZooKeeper client. */
 @KvCluster(members = 3, options = "--election-timeout=1000")
-@Timeout(240)
 class ZooKeeperAdapterTest {
     private final List<ZooKeeper> opened = new ArrayList<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -110,6 +109,7 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
+    @Tag("extended") // Compares two real timeouts, so a pause can reverse their order.
     void a_client_of_a_member_that_is_cut_off_knows_before_its_nodes_go(EmbeddedKv kv) throws Exception {
         EmbeddedMember leader = AdapterSupport.leader(kv);
         ZooKeeper holder = connect(6_000, leader);

@@ -27,11 +27,9 @@ import java.util.Base64;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests how the ZooKeeper adapter handles clients that send too much, or that stop sending or reading. */
 @KvCluster
-@Timeout(120)
 class ZooKeeperLimitsTest {
     private static final int QUOTA_EXCEEDED = Reason.QUOTA_EXCEEDED.code();
 

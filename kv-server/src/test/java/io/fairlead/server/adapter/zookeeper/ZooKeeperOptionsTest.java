@@ -33,10 +33,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the ZooKeeper client with SASL, against a member with authentication enabled and raised limits. */
-@Timeout(120)
 class ZooKeeperOptionsTest {
     private static final List<ZooKeeper> OPENED = new ArrayList<>();
     private static EmbeddedKv kv;
@@ -157,7 +155,12 @@ class ZooKeeperOptionsTest {
     @Test
     void an_instance_of_nacos_has_the_uri_that_spring_cloud_reads() throws Exception {
         ZooKeeper zk = connect("root:root", 40_000);
-        http.send("POST", "/nacos/v1/ns/instance?serviceName=pay&ip=192.0.2.1&port=8080", "", teams.root());
+        http.send(
+                "POST",
+                "/nacos/v1/ns/instance?serviceName=pay&ip=192.0.2.1&port=8080"
+                        + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000",
+                "",
+                teams.root());
 
         eventually(() -> assertThat(zk.exists("/services/pay", false)).isNotNull());
         eventually(() -> assertThat(zk.getChildren("/services/pay", false)).hasSize(1));

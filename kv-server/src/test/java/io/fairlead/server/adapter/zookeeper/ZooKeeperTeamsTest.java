@@ -50,11 +50,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests ZooKeeper permissions through Curator, with two teams, a read-only user and anonymous callers. */
 @Tag("extended")
-@Timeout(120)
 class ZooKeeperTeamsTest {
     private static final byte[] INSTANCE = "{\"address\":\"192.0.2.9\",\"port\":80}".getBytes(UTF_8);
     private static EmbeddedKv kv;

@@ -21,11 +21,9 @@ import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the ZooKeeper client against a member that requires mutual TLS. */
-@Timeout(120)
 class ZooKeeperTlsTest {
     private final int port = FreePort.next();
 

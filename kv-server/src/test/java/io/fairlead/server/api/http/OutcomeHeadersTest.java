@@ -1,9 +1,11 @@
 package io.fairlead.server.api.http;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.TestMember;
@@ -13,14 +15,11 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.replica.StoreOps;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the error response headers that tell a client whether a request is safe to retry. */
-@Timeout(120)
 class OutcomeHeadersTest {
 
     private static void assertOutcome(Answer answer, int status, String outcome) {
@@ -67,23 +66,19 @@ class OutcomeHeadersTest {
                 .members(3)
                 .options("--election-timeout=1000", "--heartbeat-interval=100")
                 .start()) {
-            EmbeddedMember leader = kv.leader().orElseThrow();
-            HttpTester http = new HttpTester(leader.endpoint().getPort(), Duration.ofSeconds(60));
-            Replica replica = leader.server().replica();
-            for (String method : List.of("GET", "PUT")) {
-                TestMember.routesOf(leader.server())
-                        .add(
-                                method,
-                                "/config/create",
-                                request -> StoreOps.transact(replica, request.caller(), create())
-                                        .thenApply(done -> WebResponse.empty(200)));
+            for (EmbeddedMember member : kv.members()) {
+                Replica replica = member.server().replica();
+                for (String method : List.of("GET", "PUT")) {
+                    TestMember.routesOf(member.server())
+                            .add(
+                                    method,
+                                    "/config/create",
+                                    request -> StoreOps.transact(replica, request.caller(), create())
+                                            .thenApply(done -> WebResponse.empty(200)));
+                }
             }
-            assertThat(http.send("PUT", "/v1/kv/warm", "up").status()).isEqualTo(200);
 
-            kv.partition(leader);
-            var read = CompletableFuture.supplyAsync(() -> http.send("GET", "/config/create"));
-            assertOutcome(http.send("PUT", "/config/create"), 500, "unknown");
-            assertOutcome(read.join(), 503, "not-applied");
+            HttpTester http = partitionLeaderAndAssertUnknownWrite(kv);
 
             var consul = CompletableFuture.supplyAsync(() -> http.send("PUT", "/v1/kv/key", "value"));
             var others = List.of(
@@ -98,6 +93,26 @@ class OutcomeHeadersTest {
                     .toList();
             others.forEach(answer -> assertOutcome(answer.join(), 503, "not-applied"));
             assertOutcome(consul.join(), 500, "not-applied");
+        }
+    }
+
+    /** Returns a client of the partitioned leader. Retries if the leader steps down before it appends the write. */
+    private static HttpTester partitionLeaderAndAssertUnknownWrite(EmbeddedKv kv) {
+        for (int attempt = 1; ; attempt++) {
+            EmbeddedMember leader = AdapterSupport.leader(kv);
+            HttpTester http = AdapterSupport.http(leader);
+            eventually(() ->
+                    assertThat(http.send("PUT", "/v1/kv/warm", "up").status()).isEqualTo(200));
+
+            kv.partition(leader);
+            var read = CompletableFuture.supplyAsync(() -> http.send("GET", "/config/create"));
+            Answer write = http.send("PUT", "/config/create");
+            assertOutcome(read.join(), 503, "not-applied");
+            if (write.status() != 503 || attempt == 5) {
+                assertOutcome(write, 500, "unknown");
+                return http;
+            }
+            kv.heal();
         }
     }
 

@@ -126,6 +126,7 @@ class MetricsReferenceTest {
                     "--listen-peer-urls=" + peers.get(i),
                     "--initial-advertise-peer-urls=" + peers.get(i),
                     "--initial-cluster=m0=%s,m1=%s,m2=%s".formatted(peers.toArray()),
+                    "--election-timeout=1000",
                     "--peer-auto-tls",
                     "--enable-v2",
                     "--backup-dir=" + backups.resolve("m" + i)));

@@ -98,7 +98,7 @@ class TracesTest {
             http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}", "traceparent", parent);
             http.send("GET", "/registry/v1/services", "", "traceparent", parent);
 
-            await().atMost(Duration.ofSeconds(30))
+            await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(collector.everything())
                             .contains("etcdserverpb.KV/Put", "GET /registry/v1/services", "fairlead", bytesOf(TRACE)));
             assertThat(collector.everything()).doesNotContain("{service}");
@@ -114,7 +114,7 @@ class TracesTest {
                         "--distributed-tracing-address=" + collector.address())) {
             member.put("a", 0);
 
-            await().atMost(Duration.ofSeconds(30))
+            await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(collector.everything()).contains("etcdserverpb.KV/Put"));
         }
     }

@@ -39,7 +39,8 @@ class BackupsTest {
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> Files.isDirectory(backups) && !files(backups).isEmpty());
             assertThat(KvRestore.verify(files(backups).get(0)).newest()).isEqualTo(2);
-            Awaitility.await("the backup age is reported").until(() -> member.metric("fairlead_backup_age_seconds") < 60);
+            Awaitility.await("the backup age is reported")
+                    .until(() -> member.metric("fairlead_backup_age_seconds") < 60);
         }
     }
 }

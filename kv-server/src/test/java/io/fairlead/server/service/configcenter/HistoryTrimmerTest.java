@@ -1,5 +1,6 @@
 package io.fairlead.server.service.configcenter;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.HttpTester;
@@ -37,8 +38,10 @@ class HistoryTrimmerTest {
 
             assertThat(http.send("GET", DOCUMENTS + "small.txt/history").json().findValuesAsText("action"))
                     .hasSize(20);
-            assertThat(http.send("GET", DOCUMENTS + "large.txt/history").json().findValuesAsText("action"))
-                    .hasSizeBetween(10, 50);
+            eventually(() -> assertThat(http.send("GET", DOCUMENTS + "large.txt/history")
+                            .json()
+                            .findValuesAsText("action"))
+                    .hasSizeBetween(10, 50));
             assertThat(http.send("GET", DOCUMENTS + "large.txt").headers().firstValue("etag"))
                     .contains("\"90\"");
         }

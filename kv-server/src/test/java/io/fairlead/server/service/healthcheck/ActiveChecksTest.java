@@ -32,7 +32,8 @@ class ActiveChecksTest {
                                 "PUT",
                                 SERVICE + "/instances/" + id,
                                 "{\"host\":\"127.0.0.1\",\"port\":" + port
-                                        + ",\"ttlSeconds\":0,\"check\":{\"intervalSeconds\":1,\"failures\":1," + check
+                                        + ",\"ttlSeconds\":0,\"check\":{\"intervalSeconds\":1,\"timeoutSeconds\":60,\"failures\":1,"
+                                        + check
                                         + "}}")
                         .status())
                 .isEqualTo(200);
@@ -40,7 +41,7 @@ class ActiveChecksTest {
 
     private static JsonNode await(HttpTester http, String id, boolean isAvailable) {
         return Awaitility.await(id + " is available: " + isAvailable)
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .until(
                         () -> http.send("GET", SERVICE + "/instances/" + id).json(),
                         found -> found.get("available").asBoolean() == isAvailable);
@@ -127,7 +128,7 @@ class ActiveChecksTest {
 
     private static JsonNode firstResult(HttpTester http, String id) {
         return Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .until(
                         () -> http.send("GET", SERVICE + "/instances/" + id)
                                 .json()

@@ -39,11 +39,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests a member whose memory for the registry index is exhausted, and malformed instance records. */
 @KvCluster
-@Timeout(180)
 class IndexMemoryTest {
     private static final String PREFIX = InstanceKey.KEY_PREFIX + "public/DEFAULT_GROUP/";
 

@@ -10,7 +10,6 @@ import io.fairlead.server.embedded.KvCluster;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests that an operator's overrides take precedence over an instance's reported values in every API, until they are
  * removed.
  */
-@KvCluster(options = "--registry-override-retention=8s")
-@Timeout(180)
+@KvCluster(options = "--registry-override-retention=1h")
 class OverridesTest {
     private static final String REPORT =
             "{'host':'h','ttlSeconds':600,'weight':2,'zone':'east','metadata':{'v':'1','old':'x'}}";
@@ -84,13 +82,7 @@ class OverridesTest {
 
     @Test
     void overrides_survive_an_expiry_and_a_restart_but_not_the_retention_or_a_deregistration(EmbeddedKv kv) {
-        String brief = "{'host':'h','ttlSeconds':2}";
-        for (String id : List.of("back", "gone")) {
-            client.ok("PUT", "away/instances/" + id, brief);
-            client.ok("POST", "away/instances/" + id + "/drain");
-        }
-        eventually(() ->
-                assertThat(client.ok("GET", "away").json().get("instances")).isEmpty());
+        drainAndAwaitExpiry("away/instances/back");
         kv.members().get(0).stop();
         kv.heal();
         connect(kv);
@@ -100,20 +92,38 @@ class OverridesTest {
                         .get("available")
                         .asBoolean())
                 .isFalse();
-        eventually(() -> assertThat(client.countKeys("@sys/registry/overrides/public/DEFAULT_GROUP/away/"))
-                .isEqualTo(1));
-        assertThat(client.ok("PUT", "away/instances/gone", REPORT)
-                        .json()
-                        .get("available")
-                        .asBoolean())
-                .isTrue();
-
         client.ok("DELETE", "away/instances/back");
         assertThat(client.ok("PUT", "away/instances/back", REPORT)
                         .json()
                         .get("available")
                         .asBoolean())
                 .isTrue();
+    }
+
+    @Test
+    void overrides_of_an_expired_instance_are_deleted_after_the_retention() {
+        try (EmbeddedKv kv =
+                EmbeddedKv.builder().options("--registry-override-retention=1s").start()) {
+            connect(kv);
+            client.ok("PUT", "away/instances/present", REPORT);
+            client.ok("POST", "away/instances/present/drain");
+            drainAndAwaitExpiry("away/instances/gone");
+
+            eventually(() -> assertThat(client.countKeys("@sys/registry/overrides/public/DEFAULT_GROUP/away/"))
+                    .isEqualTo(1));
+            assertThat(client.ok("PUT", "away/instances/gone", REPORT)
+                            .json()
+                            .get("available")
+                            .asBoolean())
+                    .isTrue();
+        }
+    }
+
+    private void drainAndAwaitExpiry(String instance) {
+        client.ok("PUT", instance, REPORT);
+        client.ok("POST", instance + "/drain");
+        client.ok("PUT", instance, "{'host':'h','ttlSeconds':2}");
+        eventually(() -> assertThat(client.has(instance)).isFalse());
     }
 
     @Test

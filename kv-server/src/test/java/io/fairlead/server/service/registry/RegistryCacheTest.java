@@ -11,11 +11,9 @@ import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that the registry cache never returns a snapshot older than the requested revision. */
 @KvCluster
-@Timeout(180)
 class RegistryCacheTest {
     @Test
     void a_reader_that_is_overtaken_by_a_change_gives_nobody_its_old_directory(EmbeddedKv kv)

@@ -83,7 +83,7 @@ final class RegistryClient {
     }
 
     static String eureka(String app, String id) {
-        return "{'instance':{'app':'%s','instanceId':'%s','hostName':'h','ipAddr':'192.0.2.1','status':'UP','metadata':{'v':'1'},'dataCenterInfo':{'name':'MyOwn'}}}"
+        return "{'instance':{'app':'%s','instanceId':'%s','hostName':'h','ipAddr':'192.0.2.1','status':'UP','metadata':{'v':'1'},'leaseInfo':{'durationInSecs':3600},'dataCenterInfo':{'name':'MyOwn'}}}"
                 .formatted(app, id);
     }
 

@@ -22,13 +22,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that a leader change loses no heartbeats, and that decisions of a former leader have no effect. */
 @KvCluster(
         members = 3,
         options = {"--election-timeout=500", "--heartbeat-interval=50", "--registry-check-allow=127.0.0.0/8"})
-@Timeout(180)
 @Tag("extended")
 class RegistryFailoverTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -209,7 +209,8 @@ class RegistryFaultsTest {
                             seen::add);
             registerThroughEureka(1, "billing", "b1");
 
-            WatchResponse change = Objects.requireNonNull(seen.poll(30, TimeUnit.SECONDS), "the watch received no event");
+            WatchResponse change =
+                    Objects.requireNonNull(seen.poll(30, TimeUnit.SECONDS), "the watch received no event");
             long revision = change.getEvents().get(0).getKeyValue().getModRevision();
             assertThat(http(2).send("GET", REST + "billing/instances/b1?consistent")
                             .json()

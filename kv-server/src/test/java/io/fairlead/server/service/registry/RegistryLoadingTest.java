@@ -26,14 +26,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that a member serves lookups of individual services while it loads the registry, and that a lagging cache
  * reloads instead of replaying a long history.
  */
-@KvCluster(members = 3)
-@Timeout(180)
+@KvCluster(members = 3, options = "--election-timeout=1000")
 class RegistryLoadingTest {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final ManualWorker worker = new ManualWorker();

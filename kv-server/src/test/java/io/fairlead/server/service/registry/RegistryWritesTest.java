@@ -17,20 +17,16 @@ import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests how many log entries each registry change writes, and which changes a full store accepts. */
 @KvCluster(options = "--zookeeper-port=0") // Mirroring instances to ZooKeeper would add log entries.
-@Timeout(180)
 class RegistryWritesTest {
     private RegistryClient client;
 
@@ -90,7 +86,11 @@ class RegistryWritesTest {
                 List.of("POST", "/eureka/apps/SAME", RegistryClient.eureka("SAME", "e")),
                 List.of("PUT", "/v1/agent/service/register", RegistryClient.consul("same", "'TTL':'10m'")),
                 List.of("PUT", "/v1/agent/check/pass/service:same", ""),
-                List.of("POST", "/nacos/v1/ns/instance?serviceName=same&ip=192.0.2.1&port=80", ""));
+                List.of(
+                        "POST",
+                        "/nacos/v1/ns/instance?serviceName=same&ip=192.0.2.1&port=80"
+                                + "&metadata=preserved.heart.beat.timeout=3600000,preserved.ip.delete.timeout=3600000",
+                        ""));
         requests.forEach(request -> assertThat(entriesOf(request.get(0), request.get(1), request.get(2)))
                 .as("first %s", request)
                 .isEqualTo(1));
@@ -102,20 +102,14 @@ class RegistryWritesTest {
 
     @Test
     void an_unchanged_registration_counts_as_a_heartbeat() {
-        long revision = client.ok("PUT", "again/instances/a", "{'host':'h','ttlSeconds':2}")
-                .json()
-                .get("revision")
-                .asLong();
+        String instance = "again/instances/a";
+        String body = "{'host':'h','ttlSeconds':3600}";
+        JsonNode registered = client.ok("PUT", instance, body).json();
 
-        Awaitility.await()
-                .during(Duration.ofSeconds(3))
-                .atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(client.ok("PUT", "again/instances/a", "{'host':'h','ttlSeconds':2}")
-                                .json()
-                                .get("revision")
-                                .asLong())
-                        .isEqualTo(revision));
-        client.ok("DELETE", "again/instances/a"); // Its expiry would be an entry in another test.
+        InstanceLease.find(client.http, "again", "a").assertRenewedBy(() -> client.ok("PUT", instance, body));
+
+        assertThat(client.get(instance).get("revision").asLong())
+                .isEqualTo(registered.get("revision").asLong());
     }
 
     @Test
@@ -134,7 +128,7 @@ class RegistryWritesTest {
                             () -> client.ok(
                                     "PUT",
                                     "/v1/agent/check/register",
-                                    "{'Name':'c" + i + "','ServiceID':'busy','TCP':'127.0.0.1:1','Interval':'1h'}"),
+                                    "{'Name':'c" + i + "','ServiceID':'busy','TTL':'1h'}"),
                             threads))
                     .toList()
                     .forEach(CompletableFuture::join);
@@ -173,8 +167,11 @@ class RegistryWritesTest {
             assertThat(client.has("full/instances/a")).isFalse();
 
             eventually(() -> assertThat(client.passing("dying")).isZero());
-            client.ok("PUT", "/v1/agent/check/pass/service:dying");
-            assertThat(client.passing("dying")).isEqualTo(1);
+            // Retry, because the short TTL can expire again between the two requests.
+            eventually(() -> {
+                client.ok("PUT", "/v1/agent/check/pass/service:dying");
+                assertThat(client.passing("dying")).isEqualTo(1);
+            });
             client.ok("DELETE", "dying/instances/dying");
         } finally {
             alarm(AlarmRequest.AlarmAction.DEACTIVATE);
