@@ -64,7 +64,7 @@
       <properties>
         <mutate>io.fairlead.raft.core.*,io.fairlead.raft.storage.*</mutate>
         <mutation.tests>io.fairlead.raft.core.*,io.fairlead.raft.storage.*</mutation.tests>
-        <mutation.slowTests>*SimulationTest,*FollowerInALoopTest</mutation.slowTests>
+        <mutation.slowTests>*SimulationTest,*FollowerCrashLoopTest</mutation.slowTests>
       </properties>
     </profile>
     <profile>
@@ -74,7 +74,7 @@
         <mutate>io.fairlead.raft.runtime.*</mutate>
         <mutation.tests>io.fairlead.raft.runtime.*Test,io.fairlead.raft.RecoveryPlanTest</mutation.tests>
         <!-- Tests with real threads, which notice most mutations only by a timeout. -->
-        <mutation.slowTests>*BusyApplierTest,*CounterOnFilesTest,*EmbeddingTest,*FlightEventsTest,*FoundersTest,*GroupLifeTest,*GroupTurnoverTest,*InlineSyncPolicyTest,*LeaderChangesTest,*LeaderRequestsTest,*ManyGroupsTest,*MeasurementsTest,*OneThreadTest,*RepairOnFilesTest,*ReplicatedCounterTest,*SessionsOnClusterTest,*SnapshotTransferTest,*SnapshotsBesideWritesTest,*ThreadWorkerTest,*TypedClientTest,*WhereAnswersRunTest</mutation.slowTests>
+        <mutation.slowTests>*BusyApplierTest,*CounterOnFilesTest,*EmbeddingTest,*FlightRecorderListenerTest,*InitialMembersTest,*GroupLifecycleTest,*GroupTurnoverTest,*InlineSyncPolicyTest,*LeaderChangesTest,*LeaderRequestsTest,*ManyGroupsTest,*MetricsListenerTest,*SingleThreadWorkersTest,*RepairOnFilesTest,*ReplicatedCounterTest,*SessionsOnClusterTest,*SnapshotTransferTest,*ConcurrentSnapshotTest,*ThreadWorkerTest,*TypedClientTest,*CallbackThreadTest</mutation.slowTests>
       </properties>
     </profile>
   </profiles>

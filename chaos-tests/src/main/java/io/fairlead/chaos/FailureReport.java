@@ -21,8 +21,8 @@ import java.util.Set;
  * @param page the last events as a self-contained HTML page
  */
 public record FailureReport(String id, String what, String text, String page) {
-    private static final int LINES = 60;
-    private static final int ROWS = 600;
+    private static final int TEXT_EVENTS = 60;
+    private static final int HTML_EVENTS = 600;
 
     static FailureReport of(Scenario scenario, SimCluster<?> cluster, Workload<?> workload, Throwable failure) {
         String message = String.valueOf(failure.getMessage());
@@ -38,7 +38,7 @@ public record FailureReport(String id, String what, String text, String page) {
                 scenario.voters(),
                 scenario.spares(),
                 cluster.scheduler().now() / 1e9,
-                cluster.scheduler().executed());
+                cluster.scheduler().executedEvents());
         out.println("faults: " + scenario.plan().kinds());
         out.println("calls: " + workload.summary());
         out.println("replay: " + scenario.replay() + workload.options());
@@ -46,19 +46,19 @@ public record FailureReport(String id, String what, String text, String page) {
         out.flush();
         String head = text.toString();
         out.println("last events:");
-        cluster.trace().last(LINES).forEach(out::println);
-        rootOf(failure).printStackTrace(out);
+        cluster.trace().lastEvents(TEXT_EVENTS).forEach(out::println);
+        rootCause(failure).printStackTrace(out);
         out.flush();
-        List<Trace.Happening> rows = cluster.trace().last(ROWS);
+        List<Trace.TraceEvent> rows = cluster.trace().lastEvents(HTML_EVENTS);
         List<Long> members = List.copyOf(cluster.members().keySet());
         return new FailureReport(
                 space < 0 ? what : what.substring(0, space),
                 what,
                 text.toString(),
-                new SpaceTimePage(head, members, rows, scenario.plan().faults()).html());
+                new SpaceTimePage(head, members, rows, scenario.plan().faults()).renderHtml());
     }
 
-    private static Throwable rootOf(Throwable failure) {
+    private static Throwable rootCause(Throwable failure) {
         Set<Throwable> seen = new HashSet<>();
         Throwable root = failure;
         for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {

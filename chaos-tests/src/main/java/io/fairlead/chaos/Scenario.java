@@ -3,7 +3,7 @@ package io.fairlead.chaos;
 import io.fairlead.chaos.faults.FaultKind;
 import io.fairlead.chaos.faults.FaultPlan;
 import io.fairlead.chaos.sim.Randomness;
-import io.fairlead.chaos.sim.Rarities;
+import io.fairlead.chaos.sim.RareConditions;
 import io.fairlead.chaos.workload.MapClients;
 import io.fairlead.raft.RaftConfig;
 import java.time.Duration;
@@ -70,11 +70,11 @@ public record Scenario(
          * Chooses the fault kinds of a seed. Each kind has its own random stream, so adding a kind does not change the
          * choice of the others.
          */
-        Set<FaultKind> kinds(long seed) {
+        Set<FaultKind> chooseFaultKinds(long seed) {
             EnumSet<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
             for (FaultKind kind : FaultKind.values()) {
-                boolean asked = kind.sort() == FaultKind.Sort.DAMAGE;
-                if (!asked && Randomness.of(seed, "kind " + kind.id()).chance(chanceOf(kind))) {
+                boolean isOptIn = kind.sort() == FaultKind.Sort.DAMAGE;
+                if (!isOptIn && Randomness.of(seed, "kind " + kind.id()).chance(chanceOf(kind))) {
                     kinds.add(kind);
                 }
             }
@@ -124,23 +124,23 @@ public record Scenario(
             kinds = Collections.unmodifiableSet(new TreeSet<>(kinds));
         }
 
-        private boolean allKinds() {
+        private boolean allowsAllKinds() {
             return kinds.size() == FaultKind.values().length;
         }
 
         /** Returns these limits as command-line options, each preceded by a space. */
-        String options() {
+        String commandLineOptions() {
             String nodes = minVoters == NONE.minVoters && maxVoters == NONE.maxVoters
                     ? ""
                     : " --nodes " + minVoters + ".." + maxVoters;
-            if (allKinds()) {
+            if (allowsAllKinds()) {
                 return nodes;
             }
             String ids = kinds.stream().sorted().map(FaultKind::id).collect(Collectors.joining(","));
             return nodes + " --faults " + (ids.isEmpty() ? "none" : ids);
         }
 
-        int clamp(int voters, long seed) {
+        int clampVoters(int voters, long seed) {
             boolean within = voters >= minVoters && voters <= maxVoters;
             return within
                     ? voters
@@ -166,11 +166,11 @@ public record Scenario(
     public static Scenario of(long seed, Limits limits) {
         Randomness random = Randomness.of(seed, "scenario");
         Profile profile = pickProfile(random);
-        Set<FaultKind> kinds = profile.kinds(seed);
-        if (!limits.allKinds()) {
+        Set<FaultKind> kinds = profile.chooseFaultKinds(seed);
+        if (!limits.allowsAllKinds()) {
             kinds = limits.kinds();
         }
-        int voters = limits.clamp(pickVoters(random), seed);
+        int voters = limits.clampVoters(pickVoters(random), seed);
         int spares = kinds.contains(FaultKind.CONFIG_CHANGE) ? random.between(1, 3) : 0;
         double drift = !kinds.contains(FaultKind.CLOCK_DRIFT) ? 0.0001 : random.chance(0.5) ? 0.05 : 0.2;
         long faultyTime = random.between(8L, 30L) * 1_000 * MILLIS;
@@ -181,17 +181,17 @@ public record Scenario(
                 voters,
                 spares,
                 drift,
-                drawConfig(
+                randomConfig(
                         random,
                         profile,
                         quiet.chance(0.5),
                         Randomness.of(seed, "loop waits").chance(0.4),
-                        Rarities.has(seed) ? Randomness.of(seed, "short logs") : null),
-                drawLoad(random, quiet.chance(0.3) ? quiet : null),
+                        RareConditions.areEnabledFor(seed) ? Randomness.of(seed, "short logs") : null),
+                randomLoad(random, quiet.chance(0.3) ? quiet : null),
                 faultyTime,
                 FaultPlan.draw(seed, kinds, faultyTime),
                 limits,
-                quiet.chance(0.3) && kinds.stream().noneMatch(Scenario::destroys) ? quiet.between(1, 4) : 0);
+                quiet.chance(0.3) && kinds.stream().noneMatch(Scenario::destroysData) ? quiet.between(1, 4) : 0);
     }
 
     /**
@@ -221,7 +221,7 @@ public record Scenario(
      * Returns whether a fault kind destroys durable data. Runs with such faults have no secondary groups, because a
      * loss that one group can tolerate may cost another group its quorum.
      */
-    private static boolean destroys(FaultKind kind) {
+    private static boolean destroysData(FaultKind kind) {
         return kind.sort() == FaultKind.Sort.DAMAGE || kind.id().startsWith("loss.");
     }
 
@@ -246,8 +246,8 @@ public record Scenario(
      * @param shortLogs if not null, the log is compacted early and slow followers receive snapshots. Segments then have
      *     the minimum size, because compaction deletes only whole segments.
      */
-    private static RaftConfig drawConfig(
-            Randomness random, Profile profile, boolean goesQuiet, boolean loopWaits, @Nullable Randomness shortLogs) {
+    private static RaftConfig randomConfig(
+            Randomness random, Profile profile, boolean quiesces, boolean loopWaits, @Nullable Randomness shortLogs) {
         long election = profile == Profile.CALM ? 150 : random.between(100, 400);
         RaftConfig.Builder config = RaftConfig.builder()
                 .electionTimeout(Duration.ofMillis(election))
@@ -262,7 +262,7 @@ public record Scenario(
                 .segmentBytes((int) random.logUniform(4096, 1 << 17))
                 .snapshotEveryEntries(random.logUniform(10, 3_000))
                 .retainedEntries(random.chance(0.3) ? 0 : random.logUniform(1, 500))
-                .idleGroupsGoQuiet(goesQuiet)
+                .idleGroupsGoQuiet(quiesces)
                 .loopWaitsForDisk(loopWaits)
                 // A removed member may be added again, and the simulation would not restart it.
                 .stopsWhenRemoved(false);
@@ -280,14 +280,14 @@ public record Scenario(
     /**
      * Generates a random client load.
      *
-     * @param lazy if not null, clients pause for a long time between requests, so that the group is sometimes idle
+     * @param idleRandom if not null, clients pause for a long time between requests, so that the group is sometimes idle
      */
-    private static MapClients.Load drawLoad(Randomness random, @Nullable Randomness lazy) {
+    private static MapClients.Load randomLoad(Randomness random, @Nullable Randomness idleRandom) {
         int clients = random.between(1, 16);
         long thinkTime = random.logUniform(2 * MILLIS, 300 * MILLIS);
         return new MapClients.Load(
                 clients,
-                lazy == null ? thinkTime : clients * lazy.between(300L, 4_000L) * MILLIS,
+                idleRandom == null ? thinkTime : clients * idleRandom.between(300L, 4_000L) * MILLIS,
                 random.between(1, 5),
                 random.unit() * 0.7,
                 random.unit() * 0.3,
@@ -297,7 +297,7 @@ public record Scenario(
 
     /** {@return the command line that replays this scenario and prints every event} */
     public String replay() {
-        return "chaos-tests/bin/chaos simulate --seeds 1 --start " + seed + limits.options()
+        return "chaos-tests/bin/chaos simulate --seeds 1 --start " + seed + limits.commandLineOptions()
                 + (plan.isWhole() ? "" : " --keep " + plan.numbers()) + " --trace";
     }
 

@@ -61,47 +61,47 @@ public final class Shrinker {
                 .map(FailureReport::id)
                 .orElseThrow(() -> new IllegalArgumentException("seed " + scenario.seed() + " did not fail"));
         Shrinker shrinker = new Shrinker(scenario, failed, id, runner, System.nanoTime() + budgetNanos);
-        shrinker.dropKinds();
-        shrinker.dropPieces();
-        return new Shrunk(shrinker.candidate(shrinker.kept), shrinker.smallest, shrinker.runs);
+        shrinker.removeFaultKinds();
+        shrinker.removeFaultRanges();
+        return new Shrunk(shrinker.scenarioWithFaults(shrinker.kept), shrinker.smallest, shrinker.runs);
     }
 
-    private Scenario candidate(List<Integer> numbers) {
+    private Scenario scenarioWithFaults(List<Integer> numbers) {
         return scenario.withPlan(scenario.plan().keeping(numbers));
     }
 
     /** Runs the scenario with only the given faults. If the same check fails, keeps that subset and returns true. */
-    private boolean isEnough(List<Integer> numbers) {
+    private boolean trySubset(List<Integer> numbers) {
         if (numbers.size() == kept.size() || System.nanoTime() - deadline > 0) {
             return false;
         }
         runs++;
-        SimulationResult result = runner.apply(candidate(numbers));
-        boolean alike =
+        SimulationResult result = runner.apply(scenarioWithFaults(numbers));
+        boolean sameFailure =
                 result.failure().filter(failure -> failure.id().equals(id)).isPresent();
-        if (alike) {
+        if (sameFailure) {
             kept = numbers;
             smallest = result;
         }
-        return alike;
+        return sameFailure;
     }
 
-    private void dropKinds() {
+    private void removeFaultKinds() {
         for (FaultKind kind : scenario.plan().kinds()) {
             List<Integer> others = scenario.plan().faults().stream()
                     .filter(fault -> fault.kind() != kind)
                     .map(Fault::number)
                     .filter(kept::contains)
                     .toList();
-            isEnough(others);
+            trySubset(others);
         }
     }
 
-    private void dropPieces() {
+    private void removeFaultRanges() {
         int pieces = 2;
         while (!kept.isEmpty() && System.nanoTime() - deadline < 0) {
             int length = Math.max(1, (kept.size() + pieces - 1) / pieces);
-            if (dropOnePiece(length)) {
+            if (removeOneFaultRange(length)) {
                 pieces = Math.max(2, pieces - 1);
             } else if (length == 1) {
                 return;
@@ -111,11 +111,11 @@ public final class Shrinker {
         }
     }
 
-    private boolean dropOnePiece(int length) {
+    private boolean removeOneFaultRange(int length) {
         for (int from = 0; from < kept.size(); from += length) {
             List<Integer> others = new ArrayList<>(kept);
             others.subList(from, Math.min(kept.size(), from + length)).clear();
-            if (isEnough(others)) {
+            if (trySubset(others)) {
                 return true;
             }
         }

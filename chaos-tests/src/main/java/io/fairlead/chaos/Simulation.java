@@ -25,9 +25,9 @@ import java.util.Optional;
 public final class Simulation<R> {
     private static final long MILLIS = 1_000_000;
     private static final int MAX_ELECTIONS_WHEN_CALM = 1;
-    private static final int MAX_TASKS_AT_REST = 2;
+    private static final int MAX_IDLE_TASKS = 2;
     private static final int MAX_TIMES_OPEN = 2;
-    private static final int REST_TIMEOUTS = 12;
+    private static final int IDLE_TIMEOUTS = 12;
     private static final int MAX_FAILOVER_TIMEOUTS = 24;
 
     private final Scenario scenario;
@@ -35,7 +35,7 @@ public final class Simulation<R> {
     private final Workload<R> workload;
     private final Nemesis nemesis;
     private long elections;
-    private int handovers;
+    private int priorityTransfers;
     private int leadersPriority = Integer.MAX_VALUE;
 
     private Simulation(Scenario scenario, Subject<R> subject) {
@@ -47,7 +47,7 @@ public final class Simulation<R> {
                 scenario.spares(),
                 scenario.maxDrift(),
                 subject.machines());
-        cluster.addCompanions(scenario.companions());
+        cluster.addSecondaryGroups(scenario.companions());
         this.workload = subject.workload().apply(cluster);
         this.nemesis = new Nemesis(cluster);
     }
@@ -84,23 +84,23 @@ public final class Simulation<R> {
      */
     public static <R> SimulationResult run(Scenario scenario, Subject<R> subject, boolean echo) {
         Simulation<R> simulation = new Simulation<>(scenario, subject);
-        simulation.cluster.trace().echo(echo);
+        simulation.cluster.trace().setEcho(echo);
         return simulation.run();
     }
 
     private SimulationResult run() {
-        cluster.onEveryLeader(this::onLeader);
+        cluster.addLeaderObserver(this::onLeader);
         cluster.startAll();
-        nemesis.carryOut(scenario.plan());
+        nemesis.scheduleFaults(scenario.plan());
         workload.start();
-        cluster.startCompanions();
-        boolean fine = cluster.runUntil(scenario.faultyTime());
-        if (fine) {
-            checkCalm();
+        cluster.startSecondaryGroupClients();
+        boolean succeeded = cluster.runUntil(scenario.faultyTime());
+        if (succeeded) {
+            checkNoUnnecessaryElection();
             workload.stop();
-            cluster.stopCompanions();
+            cluster.stopSecondaryGroupClients();
             nemesis.healAll();
-            comeTogether();
+            checkConvergence();
         }
         if (cluster.failure().isEmpty()) {
             checkHistory();
@@ -109,9 +109,9 @@ public final class Simulation<R> {
                 scenario.seed(),
                 scenario.profile(),
                 cluster.scheduler().now(),
-                cluster.scheduler().executed(),
-                cluster.checks().checks(),
-                nemesis.counts(),
+                cluster.scheduler().executedEvents(),
+                cluster.invariants().checkCount(),
+                nemesis.faultCounts(),
                 workload.acknowledged(),
                 cluster.scheduler().hash(),
                 cluster.failure().map(failure -> FailureReport.of(scenario, cluster, workload, failure)));
@@ -121,7 +121,7 @@ public final class Simulation<R> {
         RaftServer server = leader.server();
         int priority = server == null ? 0 : server.configuration().priority(leader.id());
         elections++;
-        handovers += priority > leadersPriority ? 1 : 0;
+        priorityTransfers += priority > leadersPriority ? 1 : 0;
         leadersPriority = priority;
     }
 
@@ -130,12 +130,12 @@ public final class Simulation<R> {
      * allowed. There can be several, if the member with the highest priority lagged at first, but the number of
      * priorities limits them.
      */
-    private void checkCalm() {
+    private void checkNoUnnecessaryElection() {
         boolean calm = scenario.profile() == Scenario.Profile.CALM
                 // Explicitly requested faults are injected even with the CALM profile.
                 && scenario.plan().kinds().isEmpty();
-        if (calm && elections > MAX_ELECTIONS_WHEN_CALM + handovers) {
-            cluster.failed(new AssertionError(
+        if (calm && elections > MAX_ELECTIONS_WHEN_CALM + priorityTransfers) {
+            cluster.reportFailure(new AssertionError(
                     "L0 stable leadership: no fault was injected, but there were " + elections + " elections"));
         }
     }
@@ -146,36 +146,36 @@ public final class Simulation<R> {
      * Checks liveness after the faults have ended: within a time limit a leader is elected, every request completes,
      * and all members reach the same state.
      */
-    private void comeTogether() {
-        long timeout = scenario.config().electionTimeout().toNanos();
-        long patience = 100 * timeout + 10_000 * MILLIS;
-        if (!await(patience, () -> readyLeader().isPresent())) {
-            stuck("L1 a leader is elected");
+    private void checkConvergence() {
+        long electionTimeout = scenario.config().electionTimeout().toNanos();
+        long timeLimit = 100 * electionTimeout + 10_000 * MILLIS;
+        if (!await(timeLimit, () -> readyLeader().isPresent())) {
+            reportLivenessFailure("L1 a leader is elected");
             return;
         }
-        if (!await(patience + workload.ownPatience(), () -> workload.pending() == 0)) {
-            stuck("L2 every request completes; " + workload.pending() + " are still pending");
+        if (!await(timeLimit + workload.ownPatience(), () -> workload.pending() == 0)) {
+            reportLivenessFailure("L2 every request completes; " + workload.pending() + " are still pending");
             return;
         }
         readyLeader().ifPresent(workload::writeOnce);
-        if (!await(patience, () -> workload.pending() == 0 && allAgree())) {
-            stuck("L3 all members converge; calls pending: " + workload.pending());
+        if (!await(timeLimit, () -> workload.pending() == 0 && haveMembersConverged())) {
+            reportLivenessFailure("L3 all members converge; calls pending: " + workload.pending());
             return;
         }
         workload.readEverywhere();
-        if (!await(patience, () -> workload.pending() == 0)) {
-            stuck("L4 every member serves reads; pending: " + workload.pending());
+        if (!await(timeLimit, () -> workload.pending() == 0)) {
+            reportLivenessFailure("L4 every member serves reads; pending: " + workload.pending());
             return;
         }
-        if (!await(patience, cluster::companionsHaveComeTogether)) {
-            stuck("L6 the secondary groups converge");
+        if (!await(timeLimit, cluster::haveSecondaryGroupsConverged)) {
+            reportLivenessFailure("L6 the secondary groups converge");
             return;
         }
-        if (scenario.config().idleGroupsGoQuiet() && !restsAndFailsOver(timeout, patience)) {
+        if (scenario.config().idleGroupsGoQuiet() && !checkQuiescenceAndFailover(electionTimeout, timeLimit)) {
             return;
         }
-        if (!await(patience, () -> leftovers().isEmpty())) {
-            stuck("L5 queues are empty and files closed: " + leftovers());
+        if (!await(timeLimit, () -> describeLeakedResources().isEmpty())) {
+            reportLivenessFailure("L5 queues are empty and files closed: " + describeLeakedResources());
         }
     }
 
@@ -183,64 +183,64 @@ public final class Simulation<R> {
      * Leaves the group idle until it quiesces, and checks that no member starts an election. Then crashes the leader
      * and checks that a new one is elected. Returns false if a check failed.
      */
-    private boolean restsAndFailsOver(long timeout, long patience) {
-        if (!await(patience, this::allStay)) {
-            stuck("L9 graceful shutdowns complete");
+    private boolean checkQuiescenceAndFailover(long electionTimeout, long timeLimit) {
+        if (!await(timeLimit, this::areAllMembersRunning)) {
+            reportLivenessFailure("L9 graceful shutdowns complete");
             return false;
         }
         // A pending membership change may replace the leader.
-        if (!await(patience, () -> !nemesis.isChangingMembers())) {
-            stuck("L2 every request completes; a membership change is still pending");
+        if (!await(timeLimit, () -> !nemesis.pollMembershipChanges())) {
+            reportLivenessFailure("L2 every request completes; a membership change is still pending");
             return false;
         }
         SimMember<R> leader = readyLeader().orElse(null);
         RaftServer leading = leader == null ? null : leader.server();
-        if (leading == null || leading.configuration().voters().size() < 3 || !allAgree()) {
+        if (leading == null || leading.configuration().voters().size() < 3 || !haveMembersConverged()) {
             return true;
         }
         long term = leading.term();
-        cluster.runUntil(cluster.scheduler().now() + REST_TIMEOUTS * timeout);
+        cluster.runUntil(cluster.scheduler().now() + IDLE_TIMEOUTS * electionTimeout);
         long termNow =
                 readyLeader().map(SimMember::server).map(RaftServer::term).orElse(0L);
-        if (!cluster.prefersLeaders() && termNow != term) {
-            stuck("L7 an idle group keeps its leader");
+        if (!cluster.hasDifferentPriorities() && termNow != term) {
+            reportLivenessFailure("L7 an idle group keeps its leader");
             return false;
         }
         readyLeader().ifPresent(after -> after.crash("to test failover after quiescence"));
-        long end = cluster.scheduler().now() + MAX_FAILOVER_TIMEOUTS * timeout;
+        long end = cluster.scheduler().now() + MAX_FAILOVER_TIMEOUTS * electionTimeout;
         while (cluster.scheduler().now() < end && readyLeader().isEmpty()) {
             if (!cluster.runUntil(cluster.scheduler().now() + 20 * MILLIS)) {
                 return false;
             }
         }
         if (readyLeader().isEmpty()) {
-            stuck("L8 a quiescent group replaces a crashed leader");
+            reportLivenessFailure("L8 a quiescent group replaces a crashed leader");
             return false;
         }
-        if (!await(patience, () -> allAgree() && cluster.companionsHaveComeTogether())) {
-            stuck("L3 all members converge after the failover");
+        if (!await(timeLimit, () -> haveMembersConverged() && cluster.haveSecondaryGroupsConverged())) {
+            reportLivenessFailure("L3 all members converge after the failover");
             return false;
         }
         return true;
     }
 
     /** Returns whether every member that can start is running and is not shutting down. */
-    private boolean allStay() {
+    private boolean areAllMembersRunning() {
         return cluster.members().values().stream()
-                .allMatch(member -> member.isGivenUp() || (member.isUp() && !member.isStopping()));
+                .allMatch(member -> member.isPermanentlyDown() || (member.isUp() && !member.isStopping()));
     }
 
     /** Describes the queued tasks, pending requests and open files that idle members should have released. */
-    private String leftovers() {
+    private String describeLeakedResources() {
         StringBuilder held = new StringBuilder();
         for (SimMember<R> member : cluster.members().values()) {
             SimWorkers workers = member.workers();
-            int queued = workers == null ? 0 : workers.queued();
-            if (queued > MAX_TASKS_AT_REST * (1 + scenario.companions())) {
+            int queued = workers == null ? 0 : workers.queuedTasks();
+            if (queued > MAX_IDLE_TASKS * (1 + scenario.companions())) {
                 held.append(String.format("n%d has %d tasks; ", member.id(), queued));
             }
             for (Metric calls : List.of(Metric.PENDING_PROPOSALS, Metric.PENDING_READS)) {
-                if (takesPart(member) && member.gauge(calls) != 0) {
+                if (isInConfiguration(member) && member.gauge(calls) != 0) {
                     held.append(String.format("n%d has %d %s; ", member.id(), member.gauge(calls), calls));
                 }
             }
@@ -257,7 +257,7 @@ public final class Simulation<R> {
      * Returns whether a member is in both its own and the leader's configuration. A removed member gets no responses,
      * so its requests may stay pending until they time out.
      */
-    private boolean takesPart(SimMember<R> member) {
+    private boolean isInConfiguration(SimMember<R> member) {
         RaftServer server = member.server();
         RaftServer leading = readyLeader().map(SimMember::server).orElse(server);
         return server != null
@@ -266,9 +266,9 @@ public final class Simulation<R> {
                 && leading.configuration().contains(member.id());
     }
 
-    private void stuck(String what) {
+    private void reportLivenessFailure(String description) {
         if (cluster.failure().isEmpty()) {
-            cluster.failed(new AssertionError(what));
+            cluster.reportFailure(new AssertionError(description));
         }
     }
 
@@ -276,8 +276,8 @@ public final class Simulation<R> {
         boolean holds();
     }
 
-    private boolean await(long patience, Condition condition) {
-        long end = cluster.scheduler().now() + patience;
+    private boolean await(long timeLimit, Condition condition) {
+        long end = cluster.scheduler().now() + timeLimit;
         while (cluster.scheduler().now() < end) {
             if (!cluster.runUntil(cluster.scheduler().now() + 20 * MILLIS)) {
                 return false;
@@ -293,11 +293,11 @@ public final class Simulation<R> {
     private Optional<SimMember<R>> readyLeader() {
         return cluster.leader().filter(leader -> {
             RaftServer server = leader.server();
-            return server != null && server.isReady();
+            return server != null && server.isLeaderReady();
         });
     }
 
-    private boolean allAgree() {
+    private boolean haveMembersConverged() {
         SimMember<R> leader = readyLeader().orElse(null);
         RaftServer leading = leader == null ? null : leader.server();
         StateMachine<R> expected = leader == null ? null : leader.machine();
@@ -311,7 +311,7 @@ public final class Simulation<R> {
         for (SimMember<R> member : cluster.members().values()) {
             RaftServer server = member.server();
             StateMachine<R> machine = member.machine();
-            if (!configuration.contains(member.id()) || member.isGivenUp()) {
+            if (!configuration.contains(member.id()) || member.isPermanentlyDown()) {
                 continue;
             }
             boolean same = server != null
@@ -328,8 +328,8 @@ public final class Simulation<R> {
     private void checkHistory() {
         try {
             workload.checkAtEnd();
-        } catch (AssertionError wrong) {
-            cluster.failed(wrong);
+        } catch (AssertionError violation) {
+            cluster.reportFailure(violation);
         }
     }
 }

@@ -25,7 +25,7 @@ public record SimulationSpeed(
     private static final long SECOND = 1_000_000_000;
 
     /** The amount of work that was simulated in one second of CPU time. */
-    private record Slice(double events, double virtualSeconds, double calls) {}
+    private record Sample(double events, double virtualSeconds, double calls) {}
 
     /**
      * Measures the speed by running seeds on the calling thread, starting at seed 0.
@@ -40,22 +40,22 @@ public record SimulationSpeed(
         Iterator<SimulationResult> runs = LongStream.iterate(0, seed -> seed + 1)
                 .mapToObj(seed -> run(scenarios.apply(seed)))
                 .iterator();
-        slice(runs, warmUpNanos);
-        List<Slice> slices = new ArrayList<>();
+        measureSample(runs, warmUpNanos);
+        List<Sample> samples = new ArrayList<>();
         for (int i = 0; i < seconds; i++) {
-            slices.add(slice(runs, SECOND));
+            samples.add(measureSample(runs, SECOND));
         }
-        slices.sort(Comparator.comparingDouble(Slice::virtualSeconds));
-        Slice middle = slices.get(seconds / 2);
+        samples.sort(Comparator.comparingDouble(Sample::virtualSeconds));
+        Sample middle = samples.get(seconds / 2);
         return new SimulationSpeed(
                 middle.events,
                 middle.virtualSeconds,
                 middle.calls / middle.virtualSeconds,
-                slices.get(seconds - 1).virtualSeconds);
+                samples.get(seconds - 1).virtualSeconds);
     }
 
-    private static Slice slice(Iterator<SimulationResult> runs, long nanos) {
-        long begun = THREADS.getCurrentThreadCpuTime();
+    private static Sample measureSample(Iterator<SimulationResult> runs, long nanos) {
+        long startedAt = THREADS.getCurrentThreadCpuTime();
         double events = 0;
         double virtualSeconds = 0;
         double calls = 0;
@@ -65,9 +65,9 @@ public record SimulationSpeed(
             events += result.events();
             virtualSeconds += (double) result.virtualNanos() / SECOND;
             calls += result.acknowledged();
-            used = (double) (THREADS.getCurrentThreadCpuTime() - begun) / SECOND;
+            used = (double) (THREADS.getCurrentThreadCpuTime() - startedAt) / SECOND;
         }
-        return new Slice(events / used, virtualSeconds / used, calls / used);
+        return new Sample(events / used, virtualSeconds / used, calls / used);
     }
 
     private static SimulationResult run(Scenario scenario) {

@@ -20,37 +20,37 @@ class ShrinkerTest {
     private static final long BUDGET = TimeUnit.DAYS.toNanos(1);
 
     /** A deliberately false invariant that limits how often a member may start. */
-    private static final class FewLives extends Invariant implements Invariant.SeesStarts {
-        private final int lives;
+    private static final class LimitedStarts extends Invariant implements Invariant.StartObserver {
+        private final int maxStarts;
 
-        FewLives(int lives) {
+        LimitedStarts(int maxStarts) {
             super("X1", "limited starts");
-            this.lives = lives;
+            this.maxStarts = maxStarts;
         }
 
         @Override
         public void onStarted(MemberView member) {
-            if (member.life() > lives) {
-                throw violation("member " + member.id() + " starts process run " + member.life());
+            if (member.processRun() > maxStarts) {
+                throw violation("member " + member.id() + " starts process run " + member.processRun());
             }
         }
     }
 
-    private static SimulationResult run(Scenario scenario, int lives) {
+    private static SimulationResult run(Scenario scenario, int maxStarts) {
         Subject<MapMachine.Result> map = Subject.map(scenario.load());
         Subject<MapMachine.Result> watched = new Subject<>(map.machines(), cluster -> {
-            cluster.checks().add(new FewLives(lives));
+            cluster.invariants().add(new LimitedStarts(maxStarts));
             return map.workload().apply(cluster);
         });
         return Simulation.run(scenario, watched, false);
     }
 
     /** Finds a scenario with many faults in which a member starts more than the given number of times. */
-    private static Scenario failing(int lives) {
+    private static Scenario findFailingScenario(int maxStarts) {
         for (long seed = 1; seed < 100; seed++) {
             Scenario scenario = Scenario.of(seed);
             boolean big = scenario.plan().faults().size() > 50;
-            if (big && run(scenario, lives).failure().isPresent()) {
+            if (big && run(scenario, maxStarts).failure().isPresent()) {
                 return scenario;
             }
         }
@@ -58,8 +58,8 @@ class ShrinkerTest {
     }
 
     @Test
-    void one_restart_needs_one_fault() {
-        Scenario scenario = failing(1);
+    void failure_caused_by_one_restart_shrinks_to_one_fault() {
+        Scenario scenario = findFailingScenario(1);
         Shrinker.Shrunk shrunk = Shrinker.shrink(scenario, run(scenario, 1), candidate -> run(candidate, 1), BUDGET);
         assertThat(shrunk.scenario().plan().faults()).hasSize(1);
         assertThat(shrunk.scenario().plan().faults().get(0).kind().id()).containsAnyOf("proc.", "disk.");
@@ -67,8 +67,8 @@ class ShrinkerTest {
     }
 
     @Test
-    void what_is_left_fails_and_without_any_of_it_nothing_does() {
-        Scenario scenario = failing(3);
+    void shrunk_plan_still_fails_and_needs_each_of_its_faults() {
+        Scenario scenario = findFailingScenario(3);
         Shrinker.Shrunk shrunk = Shrinker.shrink(scenario, run(scenario, 3), candidate -> run(candidate, 3), BUDGET);
         assertThat(run(shrunk.scenario(), 3).hash()).isEqualTo(shrunk.result().hash());
         assertThat(shrunk.scenario().plan().faults().size())
@@ -85,7 +85,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void the_replay_command_says_what_was_left_out() {
+    void replay_command_includes_limits_and_kept_faults() {
         Scenario scenario = Scenario.of(3, new Scenario.Limits(3, 5, Set.of(FaultKind.PROC_CRASH)));
         assertThat(scenario.replay())
                 .isEqualTo(
@@ -96,16 +96,16 @@ class ShrinkerTest {
     }
 
     @Test
-    void a_run_that_did_not_fail_is_not_shrunk() {
+    void shrinking_a_passing_run_is_rejected() {
         Scenario calm = Scenario.of(0, new Scenario.Limits(3, 3, Set.of()));
-        SimulationResult fine = Simulation.run(calm, false);
-        assertThatThrownBy(() -> Shrinker.shrink(calm, fine, candidate -> fine, BUDGET))
+        SimulationResult passed = Simulation.run(calm, false);
+        assertThatThrownBy(() -> Shrinker.shrink(calm, passed, candidate -> passed, BUDGET))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void a_report_tells_what_where_and_how_to_see_it_again() {
-        Scenario scenario = failing(1);
+    void failure_report_contains_violation_member_states_and_replay_command() {
+        Scenario scenario = findFailingScenario(1);
         FailureReport report = run(scenario, 1).failure().orElseThrow();
         assertThat(report.id()).isEqualTo("X1");
         assertThat(report.text())

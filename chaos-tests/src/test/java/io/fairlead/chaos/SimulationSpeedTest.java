@@ -14,17 +14,17 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
         disabledReason = "needs an idle machine: -Dspeed -Dtest.jvm=")
 @Tag("extended")
 class SimulationSpeedTest {
-    private static final double WANTED_EVENTS = 1_000_000;
-    private static final double WANTED_REAL_TIMES = 1_000;
+    private static final double TARGET_EVENTS_PER_SECOND = 1_000_000;
+    private static final double TARGET_SPEEDUP = 1_000;
     private static final double WARN_BELOW = 0.7;
     private static final double FAIL_BELOW = 0.1;
 
     @Test
-    void one_core_simulates_a_thousand_times_real_time_and_a_million_events_a_second() {
+    void simulation_speed_on_one_core_is_at_least_10_percent_of_target() {
         SimulationSpeed speed =
                 SimulationSpeed.measure(seed -> Scenario.moderate(seed, 5, 50), TimeUnit.SECONDS.toNanos(20), 5);
         System.out.println("simulator: " + speed);
-        double share = Math.min(speed.eventsPerSecond() / WANTED_EVENTS, speed.realTimes() / WANTED_REAL_TIMES);
+        double share = Math.min(speed.eventsPerSecond() / TARGET_EVENTS_PER_SECOND, speed.realTimes() / TARGET_SPEEDUP);
         if (share < WARN_BELOW) {
             System.out.println(
                     "WARNING: the simulator is slow; the target is 1,000,000 events/s and 1,000 x real time");

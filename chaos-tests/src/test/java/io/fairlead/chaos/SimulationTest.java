@@ -35,14 +35,14 @@ class SimulationTest {
     private final AtomicLong virtualNanos = new AtomicLong();
 
     @Test
-    void every_invariant_holds_and_two_runs_are_alike() throws Exception {
+    void random_seeds_satisfy_all_invariants_and_are_deterministic() throws Exception {
         System.out.printf("simulating %d seeds from %d on (-Dstart=%d)%n", SEEDS, START, START);
-        long begun = System.nanoTime();
+        long startedAt = System.nanoTime();
         int threads = Runtime.getRuntime().availableProcessors();
         ExecutorService executor = Executors.newFixedThreadPool(threads);
         List<Future<Integer>> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
-            Callable<Integer> work = () -> runUntil(begun + MAX_NANOS);
+            Callable<Integer> work = () -> runUntil(startedAt + MAX_NANOS);
             workers.add(executor.submit(work));
         }
         executor.shutdown();
@@ -54,7 +54,7 @@ class SimulationTest {
                 "simulated %d seeds twice: %.1f cluster-hours in %.0f s%s%n",
                 runs,
                 2 * virtualNanos.get() / 3.6e12,
-                (System.nanoTime() - begun) / 1e9,
+                (System.nanoTime() - startedAt) / 1e9,
                 runs < SEEDS ? "; WARNING: the time limit expired before all seeds had run" : "");
         assertThat(runs).isPositive();
     }
@@ -66,7 +66,7 @@ class SimulationTest {
             if (seed >= START + SEEDS) {
                 break;
             }
-            SimulationResult result = runAndRepeat(seed);
+            SimulationResult result = runTwiceAndCompare(seed);
             virtualNanos.addAndGet(result.virtualNanos());
             runs++;
         }
@@ -81,11 +81,11 @@ class SimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seedsThatFailed")
-    void seeds_that_once_failed_hold(long seed) throws IOException {
-        runAndRepeat(seed);
+    void previously_failing_seeds_pass(long seed) throws IOException {
+        runTwiceAndCompare(seed);
     }
 
-    private static SimulationResult runAndRepeat(long seed) throws IOException {
+    private static SimulationResult runTwiceAndCompare(long seed) throws IOException {
         SimulationResult first = run(seed);
         if (first.failure().isPresent()) {
             Files.createDirectories(REPORTS);
@@ -97,7 +97,7 @@ class SimulationTest {
                 .as("seed %d", seed)
                 .isEmpty();
         assertThat(run(seed).hash())
-                .as("events of seed %d, run twice; replay: %s", seed, replay(seed))
+                .as("events of seed %d, run twice; replay: %s", seed, replayCommand(seed))
                 .isEqualTo(first.hash());
         return first;
     }
@@ -107,11 +107,11 @@ class SimulationTest {
         try {
             return Simulation.run(seed);
         } catch (RuntimeException | Error e) {
-            throw new AssertionError("seed " + seed + " ends with " + e + "; replay: " + replay(seed), e);
+            throw new AssertionError("seed " + seed + " ends with " + e + "; replay: " + replayCommand(seed), e);
         }
     }
 
-    private static String replay(long seed) {
+    private static String replayCommand(long seed) {
         return "chaos-tests/bin/chaos simulate --seeds 1 --start " + seed + " --twice";
     }
 }

@@ -40,21 +40,21 @@ public final class StoreInput {
         return List.of(
                 new Decoder(
                         "store: transactions",
-                        List.of(txn().toByteArray()),
+                        List.of(sampleTxn().toByteArray()),
                         InvalidProtocolBufferException.class,
                         input -> {
                             TxnRequest txn = TxnRequest.parseFrom(input);
                             var unused = KvRequests.validate(txn);
                             return null;
                         }),
-                new Decoder("store: commands", List.of(command()), MalformedMessageException.class, input -> {
+                new Decoder("store: commands", List.of(sampleCommand()), MalformedMessageException.class, input -> {
                     KvCommand command;
                     try {
                         command = KvCommand.decode(ByteBuffer.wrap(input));
                     } catch (UnsupportedFeatureException newerRelease) {
                         return null;
                     }
-                    return parses(command)
+                    return hasValidRequest(command)
                             ? bytes(KvCommand.encode(command.kind(), command.origin(), command.request()))
                             : null;
                 }),
@@ -71,12 +71,13 @@ public final class StoreInput {
                                 .toByteArray()),
                         MalformedMessageException.class,
                         VersionInput::read),
-                new Decoder("store: its snapshot", List.of(snapshot()), IOException.class, StoreInput::readSnapshot),
+                new Decoder(
+                        "store: its snapshot", List.of(sampleSnapshot()), IOException.class, StoreInput::readSnapshot),
                 new Decoder(
                         "store: snapshots of etcd",
-                        List.of(bolt()),
+                        List.of(sampleBoltFile()),
                         IOException.class,
-                        Decoder.inFile(StoreInput::readBolt)),
+                        Decoder.viaTempFile(StoreInput::readBolt)),
                 Decoder.ofText(
                         "store: limits",
                         IllegalArgumentException.class,
@@ -94,7 +95,7 @@ public final class StoreInput {
         return bytes;
     }
 
-    private static TxnRequest txn() {
+    private static TxnRequest sampleTxn() {
         RequestOp put = RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(KEY).setValue(KEY).setLease(7))
                 .build();
@@ -115,15 +116,15 @@ public final class StoreInput {
                 .build();
     }
 
-    private static byte[] command() {
-        return bytes(KvCommand.encode(KvCommand.Kind.TXN, new KvCommand.Origin(1, 2, "ann", 3), txn()));
+    private static byte[] sampleCommand() {
+        return bytes(KvCommand.encode(KvCommand.Kind.TXN, new KvCommand.Origin(1, 2, "ann", 3), sampleTxn()));
     }
 
     /**
      * Returns whether a command's request can be parsed. A malformed request is reported only when the command is
      * applied.
      */
-    private static boolean parses(KvCommand command) {
+    private static boolean hasValidRequest(KvCommand command) {
         try {
             MessageLite request = command.request();
             return request.isInitialized();
@@ -132,7 +133,7 @@ public final class StoreInput {
         }
     }
 
-    private static byte[] snapshot() throws IOException {
+    private static byte[] sampleSnapshot() throws IOException {
         Path directory = Files.createTempDirectory("snapshot");
         try {
             Files.writeString(directory.resolve("CURRENT"), "MANIFEST-000004");
@@ -166,8 +167,8 @@ public final class StoreInput {
         Files.delete(directory);
     }
 
-    private static byte[] bolt() throws IOException {
-        BoltWriter measuring = BoltWriter.measuring();
+    private static byte[] sampleBoltFile() throws IOException {
+        BoltWriter measuring = BoltWriter.forMeasuring();
         write(measuring);
         Layout layout = measuring.finish();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

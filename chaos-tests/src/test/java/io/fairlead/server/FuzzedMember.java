@@ -103,7 +103,7 @@ public final class FuzzedMember {
         server.led().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         String service =
                 "{\"Name\":\"web\",\"Address\":\"127.0.0.1\",\"Port\":80,\"Tags\":[\"x\"],\"Meta\":{\"a\":\"b\"}}";
-        http("PUT", "/v1/agent/service/register", Map.of(), new WebInput.Field("", ""), service.getBytes(UTF_8));
+        sendHttp("PUT", "/v1/agent/service/register", Map.of(), new WebInput.Field("", ""), service.getBytes(UTF_8));
         collectLoggedExceptions();
     }
 
@@ -135,7 +135,8 @@ public final class FuzzedMember {
             @Override
             protected void append(ILoggingEvent event) {
                 if (event.getThrowableProxy() instanceof ThrowableProxy proxy
-                        && (event.getLevel().isGreaterOrEqual(Level.WARN) || !isDeclared(proxy.getThrowable()))) {
+                        && (event.getLevel().isGreaterOrEqual(Level.WARN)
+                                || !isExpectedException(proxy.getThrowable()))) {
                     logged.add(proxy.getThrowable());
                 }
             }
@@ -151,7 +152,7 @@ public final class FuzzedMember {
     }
 
     /** Whether an exception is one of the server's own, or reports a truncated frame or a lost connection. */
-    private static boolean isDeclared(Throwable failure) {
+    private static boolean isExpectedException(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
         return cause.getClass() == IndexOutOfBoundsException.class
                 || cause instanceof IOException
@@ -166,8 +167,8 @@ public final class FuzzedMember {
             }
             FuzzedMember member = instance;
             // Measure twice, because the first run may load classes.
-            boolean isSuspect = member.allocatedBy(client, input) > MAX_ALLOCATED_BYTES;
-            if (isSuspect && member.allocatedBy(client, input) > MAX_ALLOCATED_BYTES) {
+            boolean isSuspect = member.sendAndMeasureAllocation(client, input) > MAX_ALLOCATED_BYTES;
+            if (isSuspect && member.sendAndMeasureAllocation(client, input) > MAX_ALLOCATED_BYTES) {
                 throw new AssertionError("the member allocates more than " + MAX_ALLOCATED_BYTES + " bytes");
             }
             return null;
@@ -180,7 +181,7 @@ public final class FuzzedMember {
                 name, Stream.of(samples).map(sample -> sample.getBytes(UTF_8)).toList(), client);
     }
 
-    private long allocatedBy(Client client, byte[] input) throws Exception {
+    private long sendAndMeasureAllocation(Client client, byte[] input) throws Exception {
         long[] threads = THREADS.getAllThreadIds();
         long before = Arrays.stream(THREADS.getThreadAllocatedBytes(threads)).sum();
         logged.clear();
@@ -193,12 +194,12 @@ public final class FuzzedMember {
     }
 
     /** Connects to the ZooKeeper port. */
-    public Socket zooKeeper() throws IOException {
+    public Socket connectToZooKeeper() throws IOException {
         return connect(zooKeeperPort);
     }
 
     /** Connects to the DNS port. */
-    public Socket dns() throws IOException {
+    public Socket connectToDns() throws IOException {
         return connect(dnsPort);
     }
 
@@ -211,10 +212,10 @@ public final class FuzzedMember {
     }
 
     /** Calls a route with a form as its body, and reads the response. A long poll is cancelled when it starts to wait. */
-    public void http(String method, String path, Map<String, String> parameters, WebInput.Field query, byte[] body)
+    public void sendHttp(String method, String path, Map<String, String> parameters, WebInput.Field query, byte[] body)
             throws Exception {
         WebRoutes.Match match = server.routes().find(method, path).orElseThrow();
-        ImpatientCaller caller = new ImpatientCaller();
+        CancellingCaller caller = new CancellingCaller();
         WebRequest request = new WebRequest(
                 method,
                 path,
@@ -243,7 +244,7 @@ public final class FuzzedMember {
         }
     }
 
-    private static final class ImpatientCaller implements Caller {
+    private static final class CancellingCaller implements Caller {
         private volatile boolean hasWaited;
 
         @Override
@@ -264,7 +265,7 @@ public final class FuzzedMember {
     }
 
     /** Sends messages in a new gRPC call, and returns the call after its first response or its end. */
-    public ClientCall<byte[], byte[]> grpc(String method, byte[]... messages) throws Exception {
+    public ClientCall<byte[], byte[]> sendGrpc(String method, byte[]... messages) throws Exception {
         Bytes bytes = new Bytes();
         ClientCall<byte[], byte[]> call = channel.newCall(
                 MethodDescriptor.newBuilder(bytes, bytes)

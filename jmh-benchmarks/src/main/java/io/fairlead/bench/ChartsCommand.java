@@ -23,7 +23,7 @@ final class ChartsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        for (Path file : results()) {
+        for (Path file : listResultFiles()) {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.json$", ".svg");
             Path chart = file.resolveSibling(name);
             Files.writeString(chart, ResultCharts.draw(Json.parseObject(Files.readString(file))));
@@ -32,7 +32,7 @@ final class ChartsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<Path> results() throws IOException {
+    private List<Path> listResultFiles() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".json"))
                     .sorted()

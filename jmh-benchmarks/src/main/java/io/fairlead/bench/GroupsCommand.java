@@ -46,31 +46,38 @@ final class GroupsCommand implements Callable<Integer> {
         PrintWriter out = Main.commandLine(spec).getOut();
         Path directory = Files.createTempDirectory("bench-groups");
         double before = heapMib();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try (ManyGroups cluster = new ManyGroups(groups, !awake, directory)) {
-            say(out, "%d groups of three members, %s", groups, awake ? "quiescence disabled" : "quiescence enabled");
-            say(out, "time to open all groups: %.1f s", secondsSince(begun));
-            begun = System.nanoTime();
-            cluster.writeInEach(0);
-            say(out, "time to elect leaders and write to each group: %.1f s", secondsSince(begun));
+            printLine(
+                    out,
+                    "%d groups of three members, %s",
+                    groups,
+                    awake ? "quiescence disabled" : "quiescence enabled");
+            printLine(out, "time to open all groups: %.1f s", secondsSince(startNanos));
+            startNanos = System.nanoTime();
+            cluster.writeToEachGroup(0);
+            printLine(out, "time to elect leaders and write to each group: %.1f s", secondsSince(startNanos));
             TimeUnit.SECONDS.sleep(10); // Wait for the groups to quiesce and for JIT compilation to finish.
             double heap = heapMib() - before;
-            say(out, "threads: %d", Thread.activeCount());
-            say(out, "heap: %.1f MiB, %.1f KiB per member of a group", heap, heap * 1024 / groups / 3);
+            printLine(out, "threads: %d", Thread.activeCount());
+            printLine(out, "heap: %.1f MiB, %.1f KiB per member of a group", heap, heap * 1024 / groups / 3);
             long cpu = cpuNanos();
             long from = System.nanoTime();
             TimeUnit.SECONDS.sleep(seconds);
             double share = 100.0 * (cpuNanos() - cpu) / (System.nanoTime() - from);
-            say(out, "idle CPU, all three nodes: %.2f %% of a core over %d s", share, seconds);
-            long silent = System.nanoTime();
-            cluster.silence(0);
-            cluster.writeInEach(1);
-            say(out, "time to write to each group after a node became unreachable: %.1f s", secondsSince(silent));
+            printLine(out, "idle CPU, all three nodes: %.2f %% of a core over %d s", share, seconds);
+            long disconnectNanos = System.nanoTime();
+            cluster.disconnectNode(0);
+            cluster.writeToEachGroup(1);
+            printLine(
+                    out,
+                    "time to write to each group after a node became unreachable: %.1f s",
+                    secondsSince(disconnectNanos));
         }
         return 0;
     }
 
-    private static void say(PrintWriter out, String format, Object... values) {
+    private static void printLine(PrintWriter out, String format, Object... values) {
         out.println(String.format(Locale.ROOT, format, values));
         out.flush();
     }

@@ -80,7 +80,7 @@ final class LoadCommand implements Callable<Integer> {
         LoadPlan plan;
         List<InetSocketAddress> servers;
         try {
-            plan = load.plan(kind, pids);
+            plan = load.buildPlan(kind, pids);
             servers = Endpoints.parse(endpoints);
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(Main.commandLine(spec), String.valueOf(e.getMessage()), e);
@@ -97,7 +97,7 @@ final class LoadCommand implements Callable<Integer> {
                 report.printThreads(System.out);
             }
             if (explain) {
-                explain(servers, before, stageTimes(servers));
+                printStageTimes(servers, before, stageTimes(servers));
             }
             if (out != null) {
                 report.writeTo(out);
@@ -116,18 +116,19 @@ final class LoadCommand implements Callable<Integer> {
         return times;
     }
 
-    private static void explain(List<InetSocketAddress> servers, List<StageTimes> before, List<StageTimes> after) {
+    private static void printStageTimes(
+            List<InetSocketAddress> servers, List<StageTimes> before, List<StageTimes> after) {
         for (int i = 0; i < servers.size(); i++) {
             System.out.println("  stages on " + servers.get(i));
             after.get(i)
-                    .since(before.get(i))
+                    .deltaSince(before.get(i))
                     .forEach((stage, times) -> System.out.printf(
                             Locale.ROOT,
                             "    %-10s mean %,8.0f us, p50 <= %,8.0f us, p99 <= %,8.0f us, %,.0f samples%n",
                             stage,
                             times.meanMicros(),
-                            times.boundMicros(0.5),
-                            times.boundMicros(0.99),
+                            times.quantileBoundMicros(0.5),
+                            times.quantileBoundMicros(0.99),
                             times.count()));
         }
     }

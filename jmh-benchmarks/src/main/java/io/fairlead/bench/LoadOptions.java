@@ -1,9 +1,9 @@
 package io.fairlead.bench;
 
-import io.fairlead.bench.load.Audience;
 import io.fairlead.bench.load.LoadPlan;
 import io.fairlead.bench.load.Mix;
 import io.fairlead.bench.load.Operation;
+import io.fairlead.bench.load.WatchSettings;
 import io.fairlead.bench.load.Workload;
 import java.time.Duration;
 import java.util.List;
@@ -112,8 +112,8 @@ final class LoadOptions {
     private long seed;
 
     /** Builds the load plan for {@code kind}, which is the name of an {@link Operation} or {@code mixed}. */
-    LoadPlan plan(String kind, List<Long> pids) {
-        Mix chosen = kind.equals("mixed") ? Mix.parse(mix) : Mix.only(Operation.of(kind));
+    LoadPlan buildPlan(String kind, List<Long> pids) {
+        Mix chosen = kind.equals("mixed") ? Mix.parse(mix) : Mix.ofSingleOperation(Operation.of(kind));
         Workload workload = new Workload(chosen, keyBytes, valueBytes, keySpace, sequential, seed);
         Duration time = ops == 0 && duration.isZero() ? Duration.ofSeconds(10) : duration;
         return new LoadPlan(
@@ -129,6 +129,6 @@ final class LoadOptions {
                 time,
                 pids,
                 fill,
-                new Audience(watchers, watchConnections, watchElsewhere));
+                new WatchSettings(watchers, watchConnections, watchElsewhere));
     }
 }

@@ -20,7 +20,7 @@ class OptionsTest {
     private static LoadPlan plan(String kind, String... arguments) {
         Holder holder = new Holder();
         new CommandLine(holder).parseArgs(arguments);
-        return holder.options.plan(kind, List.of());
+        return holder.options.buildPlan(kind, List.of());
     }
 
     @CommandLine.Command
@@ -30,17 +30,17 @@ class OptionsTest {
     }
 
     @Test
-    void the_defaults_make_a_closed_loop_of_ten_seconds() {
+    void default_plan_is_closed_loop_for_ten_seconds() {
         LoadPlan plan = plan("put");
 
-        assertThat(plan.isOpen()).isFalse();
+        assertThat(plan.isOpenLoop()).isFalse();
         assertThat(plan.clients()).isEqualTo(100);
         assertThat(plan.duration()).isEqualTo(Duration.ofSeconds(10));
         assertThat(plan.workload().mix()).hasToString("put");
     }
 
     @Test
-    void a_number_of_operations_needs_no_duration() {
+    void ops_option_disables_default_duration() {
         LoadPlan plan = plan("mixed", "--ops", "500", "--mix", "get=1,txn=2");
 
         assertThat(plan.ops()).isEqualTo(500);
@@ -49,13 +49,13 @@ class OptionsTest {
     }
 
     @Test
-    void a_rate_makes_an_open_loop() {
-        assertThat(plan("get", "--rate", "1500", "--duration", "500ms").isOpen())
+    void rate_option_selects_open_loop() {
+        assertThat(plan("get", "--rate", "1500", "--duration", "500ms").isOpenLoop())
                 .isTrue();
     }
 
     @Test
-    void what_does_not_fit_together_is_refused() {
+    void invalid_load_options_are_rejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> plan("put", "--threads", "3", "--connections", "2"))
                 .withMessageContaining("at most connections");
@@ -64,19 +64,19 @@ class OptionsTest {
 
     @ParameterizedTest
     @CsvSource({"250us,PT0.00025S", "500ms,PT0.5S", "1.5s,PT1.5S", "30s,PT30S", "2m,PT2M", "1h,PT1H"})
-    void times_have_units(String text, Duration expected) {
+    void durations_with_units_are_parsed(String text, Duration expected) {
         assertThat(new DurationConverter().convert(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"5", "s", "-1s", ""})
-    void times_without_units_are_refused(String text) {
+    void invalid_durations_are_rejected(String text) {
         assertThatExceptionOfType(CommandLine.TypeConversionException.class)
                 .isThrownBy(() -> new DurationConverter().convert(text));
     }
 
     @Test
-    void endpoints_may_look_like_urls() {
+    void endpoints_accept_http_urls() {
         assertThat(Endpoints.parse("127.0.0.1:2379, http://127.0.0.1:2380/"))
                 .extracting(InetSocketAddress::getPort)
                 .containsExactly(2379, 2380);
@@ -89,7 +89,7 @@ class OptionsTest {
     }
 
     @Test
-    void a_wrong_command_line_says_what_is_wrong() {
+    void unknown_operation_prints_error_and_exits_with_2() {
         StringWriter errors = new StringWriter();
 
         int status = Main.commandLine().setErr(new PrintWriter(errors)).execute("load", "putt");

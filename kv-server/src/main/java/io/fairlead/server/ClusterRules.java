@@ -1,6 +1,6 @@
 package io.fairlead.server;
 
-import io.fairlead.kv.comparison.ComparisonTimes;
+import io.fairlead.kv.comparison.ComparisonSchedule;
 import io.fairlead.kv.space.Retention;
 import io.fairlead.server.common.Internal;
 import java.time.Duration;
@@ -89,7 +89,7 @@ public record ClusterRules(
     @Internal
     public Retention retention() {
         if (autoCompactionRetention == 0) {
-            return Retention.OF_ALL;
+            return Retention.KEEP_ALL;
         }
         return autoCompactionMode == AutoCompactionMode.REVISION
                 ? Retention.ofRevisions(autoCompactionRetention)
@@ -98,8 +98,8 @@ public record ClusterRules(
 
     /** When members compare their stores. */
     @Internal
-    public ComparisonTimes comparisons() {
-        return new ComparisonTimes(
+    public ComparisonSchedule comparisons() {
+        return new ComparisonSchedule(
                 corruptCheckInterval, checksAtStart, comparesCompactions ? compactHashCheckInterval : Duration.ZERO);
     }
 

@@ -3,7 +3,7 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.KeyRange;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.replica.StoreOps;
@@ -41,7 +41,7 @@ public final class AdapterSupport {
     }
 
     /** Waits until the cluster has a leader, and returns it. */
-    public static EmbeddedMember leader(EmbeddedKv kv) {
+    public static EmbeddedMember awaitLeader(EmbeddedKv kv) {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
                 .until(kv::leader, Optional::isPresent)
@@ -50,32 +50,32 @@ public final class AdapterSupport {
 
     /** Kills the leader. If an election has made {@code survivor} the leader, another member takes over first. */
     public static void killLeaderOtherThan(EmbeddedKv kv, EmbeddedMember survivor) {
-        EmbeddedMember leader = leader(kv);
+        EmbeddedMember leader = awaitLeader(kv);
         if (leader == survivor) {
             survivor.pause();
             leader = Awaitility.await()
                     .atMost(Duration.ofSeconds(90))
-                    .until(() -> leader(kv), member -> member != survivor);
+                    .until(() -> awaitLeader(kv), member -> member != survivor);
             survivor.resume();
         }
         leader.kill();
     }
 
     /** Returns a running member other than the given one. */
-    public static EmbeddedMember other(EmbeddedKv kv, EmbeddedMember not) {
+    public static EmbeddedMember otherRunningMember(EmbeddedKv kv, EmbeddedMember excluded) {
         return kv.members().stream()
-                .filter(member -> member != not && member.isRunning())
+                .filter(member -> member != excluded && member.isRunning())
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Registers an instance that needs no heartbeats, through the native registry API. */
     public static void register(HttpTester http, String service, String id, String fields) {
-        Answer answer = http.send(
+        HttpResult response = http.send(
                 "PUT",
                 "/registry/v1/services/" + service + "/instances/" + id,
                 "{\"ttlSeconds\":0," + fields.replace('\'', '"') + "}");
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
     /** Returns the hosts of a service's instances, read through the native registry API. */
@@ -87,7 +87,7 @@ public final class AdapterSupport {
      * Enables authentication with the users "root" and "app", whose passwords equal their names. The user "app" may
      * read and write keys with the given prefixes.
      */
-    public static void enableUsers(HttpTester http, String... prefixes) {
+    public static void enableAuthentication(HttpTester http, String... prefixes) {
         http.send("POST", "/v3/auth/role/add", "{\"name\":\"app\"}");
         for (String name : List.of("root", "app")) {
             http.send("POST", "/v3/auth/user/add", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(name, name));

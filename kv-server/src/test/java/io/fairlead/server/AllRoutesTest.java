@@ -3,7 +3,7 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.WebRoutes.Route;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks rules that apply to all HTTP routes. New routes are covered automatically. */
 class AllRoutesTest {
-    private static final String DESCRIPTION = "/registry/v1/openapi.json";
+    private static final String OPENAPI_PATH = "/registry/v1/openapi.json";
 
     /** Valid request bodies, keyed by route suffix. All other routes get an empty JSON object. */
     private static final Map<String, String> BODIES = Map.of(
@@ -46,8 +46,8 @@ class AllRoutesTest {
                     + "\"dataCenterInfo\":{\"@class\":\"x\",\"name\":\"MyOwn\"}}}");
 
     /** The suffixes of the routes that require no authentication. */
-    private static final List<String> OPEN_TO_ALL = List.of(
-            DESCRIPTION,
+    private static final List<String> PUBLIC_ROUTES = List.of(
+            OPENAPI_PATH,
             "/liveness", // Liveness probes have no credentials.
             "/readiness", // Readiness probes have no credentials.
             "/ns/operator/metrics", // Nacos clients check the server's health here before they authenticate.
@@ -59,7 +59,7 @@ class AllRoutesTest {
             "/peerreplication/batch"); // Each item of the batch is authorized separately.
 
     @Test
-    void the_description_has_every_route_and_no_other() throws IOException {
+    void openapi_document_lists_exactly_the_served_routes() throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             Set<String> served = new TreeSet<>();
@@ -69,7 +69,7 @@ class AllRoutesTest {
                 }
             }
 
-            JsonNode description = http.send("GET", DESCRIPTION).json();
+            JsonNode description = http.send("GET", OPENAPI_PATH).json();
             Set<String> described = new TreeSet<>();
             description
                     .get("paths")
@@ -85,7 +85,7 @@ class AllRoutesTest {
     }
 
     @Test
-    void an_instance_has_the_fields_that_are_described() throws IOException {
+    void instance_fields_match_the_openapi_schema() throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             http.send(
@@ -94,7 +94,7 @@ class AllRoutesTest {
                     "{\"host\":\"10.0.0.1\",\"port\":80,\"zone\":\"a\",\"metadata\":{\"a\":\"b\"},\"check\":{\"kind\":\"tcp\"}}");
             JsonNode instance = http.send("PUT", "/registry/v1/services/x/instances/x/status?value=DOWN")
                     .json();
-            JsonNode described = http.send("GET", DESCRIPTION).json().at("/components/schemas/Instance/properties");
+            JsonNode described = http.send("GET", OPENAPI_PATH).json().at("/components/schemas/Instance/properties");
 
             List<String> fields = new ArrayList<>();
             instance.fieldNames().forEachRemaining(fields::add);
@@ -109,16 +109,16 @@ class AllRoutesTest {
     /** {@link TeamRoutesTest} covers the callers who have valid credentials or an anonymous role. */
     @ParameterizedTest
     @ValueSource(strings = {"missing", "expired"})
-    void no_route_forgets_to_ask_who_it_is(String who) throws IOException {
+    void every_non_public_route_rejects_missing_and_expired_credentials(String credentials) throws IOException {
         try (TestMember member = new TestMember(
                 "--enable-v2",
                 "--zookeeper-port=" + FreePort.next(),
-                "--auth-token-ttl=" + (who.equals("expired") ? 1 : 300))) {
+                "--auth-token-ttl=" + (credentials.equals("expired") ? 1 : 300))) {
             HttpTester http = new HttpTester(member.port());
             http.send("PUT", "/registry/v1/services/x/instances/x", "{\"host\":\"10.0.0.1\"}");
             http.send("PUT", "/config/v1/documents/x", "x");
-            AdapterSupport.enableUsers(http);
-            String[] headers = who.equals("missing")
+            AdapterSupport.enableAuthentication(http);
+            String[] headers = credentials.equals("missing")
                     ? new String[0]
                     : new String[] {"Authorization", AdapterSupport.expiredToken(http)};
             SoftAssertions softly = new SoftAssertions();
@@ -126,7 +126,7 @@ class AllRoutesTest {
                 String name = route.method() + " " + route.template();
                 // The console's static files contain no cluster data.
                 boolean isConsole = route.template().matches("/(ui.*)?");
-                if (isConsole || OPEN_TO_ALL.stream().anyMatch(route.template()::endsWith)) {
+                if (isConsole || PUBLIC_ROUTES.stream().anyMatch(route.template()::endsWith)) {
                     continue;
                 }
                 String path = route.template()
@@ -143,13 +143,13 @@ class AllRoutesTest {
                                 .map(Map.Entry::getValue)
                                 .findFirst()
                                 .orElse("{}");
-                Answer answer = http.send(route.method(), path, body, headers);
-                List<Integer> nameless = route.template().matches("/(v1|nacos|v2/(cs|ns|core|console)|v3)/.*")
+                HttpResult response = http.send(route.method(), path, body, headers);
+                List<Integer> expectedStatuses = route.template().matches("/(v1|nacos|v2/(cs|ns|core|console)|v3)/.*")
                         ? List.of(401, 403)
                         : List.of(401); // The Consul and Nacos APIs respond with 403.
-                softly.assertThat(answer.status())
-                        .as(name + " " + answer.body())
-                        .isIn(nameless);
+                softly.assertThat(response.status())
+                        .as(name + " " + response.body())
+                        .isIn(expectedStatuses);
             }
             softly.assertAll();
         }

@@ -34,29 +34,29 @@ class ArchitectureTest {
 
     /** The layers, from top to bottom. A class belongs to the first layer that matches. */
     private static final List<DescribedPredicate<JavaClass>> LAYERS = List.of(
-            in("embedded").or(ENTRY_POINTS),
-            in("bootstrap"),
-            in("settings"),
-            in("adapter"),
-            in("transport"),
-            in("observability", "logging"),
-            in("service"),
-            in("api", "rpc"),
-            in("replica", "members", "auth"),
-            in("common", "limits", "tls", "ops", "consul", "dns", "eureka", "nacos", "zookeeper")
+            inPackages("embedded").or(ENTRY_POINTS),
+            inPackages("bootstrap"),
+            inPackages("settings"),
+            inPackages("adapter"),
+            inPackages("transport"),
+            inPackages("observability", "logging"),
+            inPackages("service"),
+            inPackages("api", "rpc"),
+            inPackages("replica", "members", "auth"),
+            inPackages("common", "limits", "tls", "ops", "consul", "dns", "eureka", "nacos", "zookeeper")
                     .or(resideInAnyPackage(ROOT)));
 
     @ArchTest
-    static final ArchRule a_layer_uses_only_the_layers_below_it = classes()
+    static final ArchRule layer_uses_only_the_layers_below_it = classes()
             .should(new ArchCondition<>("belong to a layer and use no higher one") {
                 @Override
                 public void check(JavaClass type, ConditionEvents events) {
-                    int own = layerOf(type);
-                    if (own == LAYERS.size()) {
+                    int layer = layerOf(type);
+                    if (layer == LAYERS.size()) {
                         events.add(SimpleConditionEvent.violated(type, type.getName() + " is in no layer"));
                     }
                     type.getDirectDependenciesFromSelf().stream()
-                            .filter(use -> layerOf(use.getTargetClass().getBaseComponentType()) < own)
+                            .filter(use -> layerOf(use.getTargetClass().getBaseComponentType()) < layer)
                             .forEach(use -> events.add(SimpleConditionEvent.violated(use, use.getDescription())));
                 }
             });
@@ -83,9 +83,9 @@ class ArchitectureTest {
     static final ArchRule adapters_do_not_use_each_other = slices().matching(ROOT + ".adapter.(*)..")
             .should()
             .notDependOnEachOther()
-            .ignoreDependency(alwaysTrue(), in("adapter.spi", "adapter.shared"));
+            .ignoreDependency(alwaysTrue(), inPackages("adapter.spi", "adapter.shared"));
 
-    private static DescribedPredicate<JavaClass> in(String... packages) {
+    private static DescribedPredicate<JavaClass> inPackages(String... packages) {
         return resideInAnyPackage(
                 Arrays.stream(packages).map(name -> ROOT + "." + name + "..").toArray(String[]::new));
     }

@@ -21,13 +21,14 @@ public final class ClientProgram implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(environment);
         process = builder.start();
-        Thread reader = new Thread(this::read, "output of " + command);
+        Thread reader = new Thread(this::readOutput, "output of " + command);
         reader.setDaemon(true);
         reader.start();
     }
 
     /** Runs a command, and returns whether it is installed and exits with status 0. */
-    public static boolean works(Map<String, String> environment, List<String> command) throws InterruptedException {
+    public static boolean runsSuccessfully(Map<String, String> environment, List<String> command)
+            throws InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().putAll(environment);
@@ -38,7 +39,7 @@ public final class ClientProgram implements AutoCloseable {
         }
     }
 
-    private void read() {
+    private void readOutput() {
         try (BufferedReader reader = process.inputReader()) {
             reader.lines().forEach(lines::add);
         } catch (IOException | java.io.UncheckedIOException e) {

@@ -44,7 +44,7 @@ class ClientRulesTest {
     }
 
     @Test
-    void metrics_have_a_port_of_their_own_where_nothing_else_is() throws Exception {
+    void metrics_port_serves_only_metrics_and_health() throws Exception {
         assertThat(get("127.0.0.1", METRICS_PORT, "/metrics", LISTED).body()).contains("etcd_server_has_leader 1");
         assertThat(get("127.0.0.1", METRICS_PORT, "/health", LISTED).statusCode())
                 .isEqualTo(200);
@@ -53,7 +53,7 @@ class ClientRulesTest {
     }
 
     @Test
-    void without_the_gateway_there_is_no_json() throws Exception {
+    void disabled_json_gateway_returns_404_while_grpc_works() throws Exception {
         assertThat(get("127.0.0.1", member.port(), "/v3/kv/range", LISTED).statusCode())
                 .isEqualTo(404);
         assertThat(get("127.0.0.1", CONSOLE_PORT, "/v3/kv/range", LISTED).statusCode())
@@ -62,7 +62,7 @@ class ClientRulesTest {
     }
 
     @Test
-    void only_pages_of_the_sites_that_were_named_may_read_answers() throws Exception {
+    void cors_header_is_sent_only_for_listed_origins() throws Exception {
         assertThat(get("127.0.0.1", member.port(), "/health", "https://example.org")
                         .headers()
                         .firstValue("access-control-allow-origin"))
@@ -84,7 +84,7 @@ class ClientRulesTest {
     }
 
     @Test
-    void a_preflight_request_allows_the_methods_and_headers_of_all_apis() throws Exception {
+    void preflight_request_allows_the_methods_and_headers_of_all_apis() throws Exception {
         HttpRequest preflight = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.port() + "/v1/kv/a"))
                 .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
                 .header("origin", LISTED)
@@ -101,10 +101,10 @@ class ClientRulesTest {
     }
 
     @Test
-    void whoever_calls_it_by_another_name_is_sent_away() throws Exception {
-        HttpResponse<String> answer = get("localhost", member.port(), "/health", LISTED);
+    void host_outside_the_whitelist_is_rejected() throws Exception {
+        HttpResponse<String> response = get("localhost", member.port(), "/health", LISTED);
 
-        assertThat(answer.statusCode()).isEqualTo(421);
-        assertThat(answer.body()).contains("Host 'localhost' is not allowed", "--host-whitelist");
+        assertThat(response.statusCode()).isEqualTo(421);
+        assertThat(response.body()).contains("Host 'localhost' is not allowed", "--host-whitelist");
     }
 }

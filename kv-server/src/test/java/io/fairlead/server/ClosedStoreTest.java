@@ -25,8 +25,8 @@ class ClosedStoreTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
     @Test
-    void clients_are_told_to_use_another_member(@TempDir Path directory) throws IOException {
-        Server server = new OneMember(directory).server();
+    void requests_to_a_stopped_member_fail_as_unavailable(@TempDir Path directory) throws IOException {
+        Server server = new InProcessMember(directory).server();
         server.led().join();
         server.kill();
         RpcError stopped = new RpcError(Code.UNAVAILABLE, "etcdserver: server stopped");

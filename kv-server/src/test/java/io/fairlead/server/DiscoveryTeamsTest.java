@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.grpc.Status;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
@@ -45,11 +45,11 @@ class DiscoveryTeamsTest {
 
     private static TestMember member;
     private static HttpTester http;
-    private static Teams teams;
+    private static AuthFixture teams;
     private static int dnsPort;
     private static String root;
-    private static String a;
-    private static String b;
+    private static String teamAToken;
+    private static String teamBToken;
     private static String reader;
 
     @BeforeAll
@@ -57,13 +57,13 @@ class DiscoveryTeamsTest {
         dnsPort = FreePort.next();
         member = new TestMember("--dns-port=" + dnsPort);
         http = new HttpTester(member.port());
-        teams = Teams.enable(http);
-        root = teams.token("second-operator", "root");
-        a = tokenOfNewRole("a", "write service a-*");
-        b = tokenOfNewRole("b", "write service b-*");
+        teams = AuthFixture.enableAuth(http);
+        root = teams.createToken("second-operator", "root");
+        teamAToken = tokenOfNewRole("a", "write service a-*");
+        teamBToken = tokenOfNewRole("b", "write service b-*");
         reader = tokenOfNewRole("reader", "read service *");
-        register(a, "a-orders/instances/1", "192.0.2.1");
-        register(b, "b-billing/instances/1", "192.0.2.2");
+        register(teamAToken, "a-orders/instances/1", "192.0.2.1");
+        register(teamBToken, "b-billing/instances/1", "192.0.2.2");
     }
 
     @AfterAll
@@ -72,14 +72,14 @@ class DiscoveryTeamsTest {
     }
 
     private static String tokenOfNewRole(String role, String... grants) {
-        teams.role(role, grants);
+        teams.addRole(role, grants);
         return send(root, "POST", "/auth/v1/tokens", "{'name':'%s','role':'%s'}".formatted(role, role))
                 .json()
                 .get("token")
                 .asText();
     }
 
-    private static Answer send(String token, String method, String path, String body) {
+    private static HttpResult send(String token, String method, String path, String body) {
         return http.send(
                 method,
                 path,
@@ -93,9 +93,9 @@ class DiscoveryTeamsTest {
     }
 
     private static JsonNode get(String token, String path) {
-        Answer answer = send(token, "GET", path, "");
-        assertThat(answer.status()).as(path + ": " + answer.body()).isEqualTo(200);
-        return answer.json();
+        HttpResult response = send(token, "GET", path, "");
+        assertThat(response.status()).as(path + ": " + response.body()).isEqualTo(200);
+        return response.json();
     }
 
     private static void register(String token, String path, String host) {
@@ -103,14 +103,14 @@ class DiscoveryTeamsTest {
         assertThat(send(token, "PUT", SERVICES + "/" + path, body).status()).isEqualTo(200);
     }
 
-    private static Answer registerWithEureka(String token, String app, String id, String more) {
+    private static HttpResult registerWithEureka(String token, String app, String id, String extraFields) {
         return send(
                 token,
                 "POST",
                 "/eureka/apps/" + app,
                 ("{'instance':{'app':'%s','instanceId':'%s','hostName':'h','ipAddr':'192.0.2.9',"
                                 + "'dataCenterInfo':{'name':'MyOwn'}%s}}")
-                        .formatted(app, id, more));
+                        .formatted(app, id, extraFields));
     }
 
     private static String base64(String text) {
@@ -123,7 +123,7 @@ class DiscoveryTeamsTest {
     }
 
     private static void revoke(String role, String service) {
-        teams.call(
+        teams.sendAsRoot(
                 "POST",
                 "/v3/auth/role/revoke",
                 "{\"role\":\"%s\",\"key\":\"%s\",\"range_end\":\"%s\"}"
@@ -131,22 +131,24 @@ class DiscoveryTeamsTest {
     }
 
     @Test
-    void one_grant_covers_heartbeats_loads_and_overrides_and_others_learn_nothing() {
+    void write_grant_covers_all_instance_updates_and_other_callers_are_denied() {
         String instance = SERVICES + "/a-load/instances/1";
-        assertThat(send(a, "PUT", instance, "{'host':'192.0.2.1'}").status()).isEqualTo(200);
+        assertThat(send(teamAToken, "PUT", instance, "{'host':'192.0.2.1'}").status())
+                .isEqualTo(200);
         for (int connections = 1; connections <= 2; connections++) {
-            assertThat(send(a, "POST", instance + "/heartbeat", "{'connections':" + connections + "}")
+            assertThat(send(teamAToken, "POST", instance + "/heartbeat", "{'connections':" + connections + "}")
                             .status())
                     .isEqualTo(204);
         }
-        assertThat(send(a, "PUT", instance, "{'host':'192.0.2.1'}").status()).isEqualTo(200);
-        assertThat(send(a, "PATCH", instance, "{'weight':2}").status()).isEqualTo(200);
-        assertThat(send(a, "DELETE", instance, "").status()).isEqualTo(204);
+        assertThat(send(teamAToken, "PUT", instance, "{'host':'192.0.2.1'}").status())
+                .isEqualTo(200);
+        assertThat(send(teamAToken, "PATCH", instance, "{'weight':2}").status()).isEqualTo(200);
+        assertThat(send(teamAToken, "DELETE", instance, "").status()).isEqualTo(204);
 
         for (String id : List.of("1", "missing")) {
             String heartbeat = SERVICES + "/a-orders/instances/" + id + "/heartbeat";
             assertThat(http.send("POST", heartbeat).status()).isEqualTo(401);
-            for (String other : List.of(b, reader)) {
+            for (String other : List.of(teamBToken, reader)) {
                 assertThat(send(other, "POST", heartbeat, "").status()).isEqualTo(403);
                 assertThat(send(other, "PUT", "/eureka/apps/A-ORDERS/" + id, "").status())
                         .isEqualTo(403);
@@ -155,7 +157,7 @@ class DiscoveryTeamsTest {
     }
 
     @Test
-    void lists_and_history_have_only_what_the_caller_may_read() {
+    void lists_and_history_are_filtered_by_read_permission() {
         for (String path : List.of(
                 SERVICES,
                 SERVICES + "?q=i",
@@ -166,47 +168,48 @@ class DiscoveryTeamsTest {
                 "/eureka/apps/delta",
                 "/eureka/vips/b-billing")) {
             assertThat(get(reader, path).toString()).as(path).containsIgnoringCase("b-billing");
-            assertThat(get(a, path).toString()).as(path).doesNotContainIgnoringCase("\"b-billing");
-            assertThat(get(b, path).toString())
+            assertThat(get(teamAToken, path).toString()).as(path).doesNotContainIgnoringCase("\"b-billing");
+            assertThat(get(teamBToken, path).toString())
                     .containsIgnoringCase("b-billing")
                     .doesNotContainIgnoringCase("a-orders");
         }
-        assertThat(send(a, "GET", "/registry/v1/events?from=1&service=b-billing", "")
+        assertThat(send(teamAToken, "GET", "/registry/v1/events?from=1&service=b-billing", "")
                         .status())
                 .isEqualTo(403);
-        assertThat(get(a, "/registry/v1/brake").get("held").asInt()).isZero();
+        assertThat(get(teamAToken, "/registry/v1/brake").get("held").asInt()).isZero();
     }
 
     @Test
-    void an_event_stream_follows_permissions_and_ends_with_its_token() throws InterruptedException {
+    void event_stream_applies_permission_changes_and_ends_when_its_token_is_deleted() throws InterruptedException {
         String token = tokenOfNewRole("events", "read service a-first", "read service a-second");
         String path = "/registry/v1/events?from=" + (member.replica().revision() + 1);
-        try (HttpTester.Events events = http.events(path, Teams.bearer(token))) {
-            register(b, "b-hidden/instances/1", "192.0.2.2");
-            register(a, "a-first/instances/1", "192.0.2.1");
+        try (HttpTester.EventStream events = http.openEventStream(path, AuthFixture.bearer(token))) {
+            register(teamBToken, "b-hidden/instances/1", "192.0.2.2");
+            register(teamAToken, "a-first/instances/1", "192.0.2.1");
             assertThat(events.next().data()).contains("a-first");
 
             revoke("events", "a-first");
-            register(a, "a-first/instances/2", "192.0.2.1");
-            register(a, "a-second/instances/1", "192.0.2.1");
+            register(teamAToken, "a-first/instances/2", "192.0.2.1");
+            register(teamAToken, "a-second/instances/1", "192.0.2.1");
             assertThat(events.next().data()).contains("a-second");
 
-            teams.call("DELETE", "/auth/v1/tokens/events", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/tokens/events", "");
             assertThat(events.next().kind()).isEqualTo("error");
         }
     }
 
     @Test
-    void a_eureka_delta_fits_the_filtered_view_after_a_permission_is_exchanged() {
+    void eureka_delta_matches_the_filtered_registry_after_a_permission_change() {
         String old = "{'service':'%s','id':'1','host':'h','change':{'atMillis':1}}";
-        assertThat(put(a, KEYS + "a-old/1", old.formatted("a-old"))).isEqualTo(200);
+        assertThat(put(teamAToken, KEYS + "a-old/1", old.formatted("a-old"))).isEqualTo(200);
         String token = tokenOfNewRole("delta", "read service b-billing");
         assertThat(get(token, "/eureka/apps").findValuesAsText("app")).containsExactly("B-BILLING");
 
         revoke("delta", "b-billing");
         teams.grant("delta", "read service a-old");
-        register(b, "b-gone/instances/1", "192.0.2.2");
-        assertThat(send(b, "DELETE", "/eureka/apps/B-GONE/1", "").status()).isEqualTo(200);
+        register(teamBToken, "b-gone/instances/1", "192.0.2.2");
+        assertThat(send(teamBToken, "DELETE", "/eureka/apps/B-GONE/1", "").status())
+                .isEqualTo(200);
 
         JsonNode delta = get(token, "/eureka/apps/delta");
         assertThat(delta.findValuesAsText("app")).containsExactly("A-OLD");
@@ -215,38 +218,40 @@ class DiscoveryTeamsTest {
     }
 
     @Test
-    void an_alias_needs_the_permission_on_its_name() {
-        Answer refused = registerWithEureka(a, "A-VIP", "1", ",'secureVipAddress':'a-vip, B-Billing'");
-        assertThat(refused.status()).isEqualTo(403);
-        assertThat(refused.body()).contains("secureVipAddress 'b-billing'");
+    void eureka_vip_address_requires_write_permission_on_that_service_name() {
+        HttpResult rejected = registerWithEureka(teamAToken, "A-VIP", "1", ",'secureVipAddress':'a-vip, B-Billing'");
+        assertThat(rejected.status()).isEqualTo(403);
+        assertThat(rejected.body()).contains("secureVipAddress 'b-billing'");
         String record = "{'service':'a-vip','id':'1','host':'h','extras':{'eureka.vipAddress':'b-billing'}}";
-        assertThat(send(a, "PUT", SERVICES + "/a-vip/instances/1", record).status())
+        assertThat(send(teamAToken, "PUT", SERVICES + "/a-vip/instances/1", record)
+                        .status())
                 .isEqualTo(403);
-        assertThat(put(a, KEYS + "a-vip/1", record)).isEqualTo(403);
+        assertThat(put(teamAToken, KEYS + "a-vip/1", record)).isEqualTo(403);
 
-        assertThat(registerWithEureka(a, "A-VIP", "1", ",'vipAddress':'A-VIP,a-other'")
+        assertThat(registerWithEureka(teamAToken, "A-VIP", "1", ",'vipAddress':'A-VIP,a-other'")
                         .status())
                 .isEqualTo(204);
-        register(a, "a-x,b-billing/instances/1", "192.0.2.1");
+        register(teamAToken, "a-x,b-billing/instances/1", "192.0.2.1");
         assertThat(get(reader, "/eureka/vips/b-billing").findValuesAsText("app"))
                 .containsExactly("B-BILLING");
         assertThat(get(reader, "/eureka/apps").findValuesAsText("vipAddress")).doesNotContain("a-x,b-billing");
-        assertThat(send(a, "DELETE", SERVICES + "/a-x,b-billing/instances/1", "")
+        assertThat(send(teamAToken, "DELETE", SERVICES + "/a-x,b-billing/instances/1", "")
                         .status())
                 .isEqualTo(204);
 
         assertThat(registerWithEureka(root, "A-VIP", "2", ",'vipAddress':'shared'")
                         .status())
                 .isEqualTo(204);
-        assertThat(registerWithEureka(a, "A-VIP", "2", ",'vipAddress':'shared','port':81")
+        assertThat(registerWithEureka(teamAToken, "A-VIP", "2", ",'vipAddress':'shared','port':81")
                         .status())
                 .isEqualTo(204);
     }
 
     @Test
-    void the_default_vip_addresses_of_clients_need_no_grant_and_claim_nothing() {
+    void default_eureka_vip_addresses_are_accepted_without_a_grant_but_not_published() {
         String defaults = ",'vipAddress':'h:80','secureVipAddress':'unknown'";
-        assertThat(registerWithEureka(a, "A-PLAIN", "1", defaults).status()).isEqualTo(204);
+        assertThat(registerWithEureka(teamAToken, "A-PLAIN", "1", defaults).status())
+                .isEqualTo(204);
         assertThat(registerWithEureka(root, "ROOT-PLAIN", "1", defaults).status())
                 .isEqualTo(204);
 
@@ -259,26 +264,27 @@ class DiscoveryTeamsTest {
     void eureka_uses_the_anonymous_role_only_without_credentials() {
         assertThat(http.send("GET", "/eureka/apps").status()).isEqualTo(401);
 
-        teams.role("open-eureka", "read service a-orders").anonymous("eureka", "open-eureka");
+        teams.addRole("open-eureka", "read service a-orders").setAnonymousRole("eureka", "open-eureka");
         assertThat(http.send("GET", "/eureka/apps").body()).contains("A-ORDERS").doesNotContain("B-BILLING");
         assertThat(http.send("GET", "/eureka/apps/B-BILLING").status()).isEqualTo(401);
         assertThat(http.send("DELETE", "/eureka/apps/A-ORDERS/1").status()).isEqualTo(401);
         assertThat(http.send("GET", SERVICES).status()).isEqualTo(401);
         assertThat(send("wrong", "GET", "/eureka/apps", "").status()).isEqualTo(401);
-        assertThat(http.send("GET", "/eureka/apps", "", "Authorization", "Basic " + base64("any:" + b))
+        assertThat(http.send("GET", "/eureka/apps", "", "Authorization", "Basic " + base64("any:" + teamBToken))
                         .body())
                 .contains("B-BILLING")
                 .doesNotContain("A-ORDERS");
     }
 
     @Test
-    void an_instance_id_does_not_displace_that_of_another_team() {
-        assertThat(registerWithEureka(b, "B-ID", "same", "").status()).isEqualTo(204);
-        assertThat(send(a, "GET", "/eureka/instances/same", "").status()).isEqualTo(404);
-        assertThat(put(a, KEYS + "a-id/same", "{'service':'a-id','id':'same','host':'h'}"))
+    void duplicate_instance_id_does_not_hide_the_instance_of_another_team() {
+        assertThat(registerWithEureka(teamBToken, "B-ID", "same", "").status()).isEqualTo(204);
+        assertThat(send(teamAToken, "GET", "/eureka/instances/same", "").status())
+                .isEqualTo(404);
+        assertThat(put(teamAToken, KEYS + "a-id/same", "{'service':'a-id','id':'same','host':'h'}"))
                 .isEqualTo(200);
 
-        eventually(() -> assertThat(get(a, "/eureka/instances/same").findValuesAsText("app"))
+        eventually(() -> assertThat(get(teamAToken, "/eureka/instances/same").findValuesAsText("app"))
                 .containsExactly("A-ID"));
         assertThat(get(reader, "/eureka/instances/same").findValuesAsText("app"))
                 .containsExactly("B-ID");
@@ -289,33 +295,33 @@ class DiscoveryTeamsTest {
         String beat = "{'appName':'%s','id':'1','action':'Heartbeat'}";
         String batch = "{'replicationList':[" + beat.formatted("A-ORDERS") + "," + beat.formatted("B-BILLING") + "]}";
 
-        assertThat(send(a, "POST", "/eureka/peerreplication/batch", batch)
+        assertThat(send(teamAToken, "POST", "/eureka/peerreplication/batch", batch)
                         .json()
                         .findValuesAsText("statusCode"))
                 .containsExactly("200", "403");
     }
 
     @Test
-    void a_direct_write_names_no_other_author() {
+    void write_through_the_etcd_api_cannot_forge_the_author_of_a_change() {
         String key = KEYS + "a-direct/1";
         String record = "{'service':'a-direct','id':'1','host':'h','change':{'by':'%s'}}";
-        assertThat(put(a, key, record.formatted("root at 192.0.2.1"))).isEqualTo(403);
-        assertThat(put(a, key, record.formatted(""))).isEqualTo(200);
+        assertThat(put(teamAToken, key, record.formatted("root at 192.0.2.1"))).isEqualTo(403);
+        assertThat(put(teamAToken, key, record.formatted(""))).isEqualTo(200);
         register(root, "a-direct/instances/1", "192.0.2.1");
-        assertThat(send(a, "POST", "/v3/kv/put", "{'key':'%s','ignore_value':true}".formatted(base64(key)))
+        assertThat(send(teamAToken, "POST", "/v3/kv/put", "{'key':'%s','ignore_value':true}".formatted(base64(key)))
                         .status())
                 .isEqualTo(403);
-        assertThat(send(a, "POST", "/v3/kv/deleterange", "{'key':'%s'}".formatted(base64(key)))
+        assertThat(send(teamAToken, "POST", "/v3/kv/deleterange", "{'key':'%s'}".formatted(base64(key)))
                         .status())
                 .isEqualTo(200);
 
-        JsonNode last =
-                get(a, "/registry/v1/events?from=1&limit=1&service=a-direct").at("/events/0");
+        JsonNode last = get(teamAToken, "/registry/v1/events?from=1&limit=1&service=a-direct")
+                .at("/events/0");
         assertThat(last.get("why").asText()).isEqualTo("deleted through the etcd API");
         assertThat(last.at("/instance/change/by").asText()).isEmpty();
     }
 
-    private static TestMember.Stream<DeltaDiscoveryRequest, DeltaDiscoveryResponse> xds(
+    private static TestMember.Stream<DeltaDiscoveryRequest, DeltaDiscoveryResponse> openXdsStream(
             String token, String type, String... names) {
         var stream = member.stream(AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(), token);
         stream.send(DeltaDiscoveryRequest.newBuilder()
@@ -333,10 +339,10 @@ class DiscoveryTeamsTest {
     }
 
     @Test
-    void xds_follows_permissions_and_ends_with_its_token() throws Exception {
+    void xds_stream_applies_permission_changes_and_ends_when_its_token_is_deleted() throws Exception {
         String token = tokenOfNewRole("envoy", "read service a-orders");
-        try (var clusters = xds(token, CLUSTERS);
-                var billing = xds(token, ENDPOINTS, "b-billing")) {
+        try (var clusters = openXdsStream(token, CLUSTERS);
+                var billing = openXdsStream(token, ENDPOINTS, "b-billing")) {
             assertThat(clusters.next().getResourcesList())
                     .extracting(Resource::getName)
                     .containsExactly("a-orders");
@@ -350,31 +356,31 @@ class DiscoveryTeamsTest {
             revoke("envoy", "a-orders");
             assertThat(clusters.next().getRemovedResourcesList()).containsExactly("a-orders");
 
-            teams.call("DELETE", "/auth/v1/tokens/envoy", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/tokens/envoy", "");
             assertThat(billing.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
         }
     }
 
     @Test
     void xds_uses_the_anonymous_role_only_without_credentials_and_while_it_is_set() throws Exception {
-        teams.role("open-xds", "read service a-orders").anonymous("xds", "open-xds");
-        try (var anonymous = xds("", CLUSTERS);
-                var wrong = xds("wrong", CLUSTERS)) {
+        teams.addRole("open-xds", "read service a-orders").setAnonymousRole("xds", "open-xds");
+        try (var anonymous = openXdsStream("", CLUSTERS);
+                var wrong = openXdsStream("wrong", CLUSTERS)) {
             assertThat(anonymous.next().getResourcesList())
                     .extracting(Resource::getName)
                     .containsExactly("a-orders");
             assertThat(wrong.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
 
-            teams.call("DELETE", "/auth/v1/anonymous/xds", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/anonymous/xds", "");
             assertThat(anonymous.status().getDescription()).contains("user name is empty");
         }
     }
 
     @Test
-    void a_full_xds_name_is_never_the_name_of_a_service() throws Exception {
+    void service_name_cannot_shadow_a_fully_qualified_xds_name() throws Exception {
         register(root, "a-pay/instances/1?namespace=prod", "192.0.2.7");
-        register(a, "a-pay.prod.fairlead/instances/1", "192.0.2.66");
-        try (var stream = xds(root, ENDPOINTS, "a-pay.prod.fairlead")) {
+        register(teamAToken, "a-pay.prod.fairlead/instances/1", "192.0.2.66");
+        try (var stream = openXdsStream(root, ENDPOINTS, "a-pay.prod.fairlead")) {
             assertThat(endpoints(stream.next())).contains("192.0.2.7").doesNotContain("192.0.2.66");
         }
     }
@@ -387,7 +393,7 @@ class DiscoveryTeamsTest {
         "web/instances/1?group=x.four,       web.x,   public, four",
         "web/instances/1?group=FIVE,         web,     public, Five"
     })
-    void a_new_service_cannot_take_the_domain_name_of_another(
+    void new_service_cannot_take_the_domain_name_of_another(
             String existing, String service, String namespace, String group) {
         String token = tokenOfNewRole(group, "write service * " + namespace + " " + group);
         String query = "/instances/1?namespace=" + namespace + "&group=" + group;
@@ -395,10 +401,10 @@ class DiscoveryTeamsTest {
                 .formatted(namespace, group, service);
         register(root, existing, "192.0.2.7");
 
-        Answer refused = send(token, "PUT", SERVICES + "/" + service + query, "{'host':'h'}");
+        HttpResult rejected = send(token, "PUT", SERVICES + "/" + service + query, "{'host':'h'}");
 
-        assertThat(refused.status()).isEqualTo(403);
-        assertThat(refused.body()).contains("DNS and xDS name");
+        assertThat(rejected.status()).isEqualTo(403);
+        assertThat(rejected.body()).contains("DNS and xDS name");
         assertThat(put(token, "@sys/registry/instances/%s/%s/%s/1".formatted(namespace, group, service), record))
                 .isEqualTo(403);
         assertThat(send(root, "DELETE", SERVICES + "/" + existing, "").status()).isEqualTo(204);
@@ -408,37 +414,38 @@ class DiscoveryTeamsTest {
     }
 
     @Test
-    void an_xds_stream_counts_as_a_watch() throws Exception {
-        teams.user("limited", "read service a-orders");
+    void xds_stream_counts_toward_the_watch_limit() throws Exception {
+        teams.addUser("limited", "read service a-orders");
         assertThat(put(root, "@sys/limits/user/limited", "watches=1")).isEqualTo(200);
-        String token = teams.token("limited", "limited");
-        try (var first = xds(token, CLUSTERS)) {
+        String token = teams.createToken("limited", "limited");
+        try (var first = openXdsStream(token, CLUSTERS)) {
             assertThat(first.next().getResourcesList()).hasSize(1);
-            try (var second = xds(token, CLUSTERS)) {
+            try (var second = openXdsStream(token, CLUSTERS)) {
                 assertThat(second.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
             }
         }
     }
 
-    private static Message dns(String name, int type) throws IOException {
+    private static Message queryDns(String name, int type) throws IOException {
         return new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), dnsPort))
                 .send(Message.newQuery(Record.newRecord(Name.fromString(name + ".fairlead."), type, DClass.IN)));
     }
 
     @Test
-    void dns_has_what_the_anonymous_role_may_read() throws IOException {
+    void dns_resolves_only_services_that_the_anonymous_role_may_read() throws IOException {
         register(root, "hidden/instances/1?namespace=secret", "192.0.2.8");
         register(root, "http.a-orders/instances/1", "192.0.2.66");
-        assertThat(dns("a-orders.public", Type.A).getRcode()).isEqualTo(Rcode.REFUSED);
+        assertThat(queryDns("a-orders.public", Type.A).getRcode()).isEqualTo(Rcode.REFUSED);
 
-        teams.role("dns", "read service a-orders", "read service http.*").anonymous("dns", "dns");
-        assertThat(dns("_http._tcp.a-orders.public", Type.SRV).getSection(Section.ANSWER))
+        teams.addRole("dns", "read service a-orders", "read service http.*").setAnonymousRole("dns", "dns");
+        assertThat(queryDns("_http._tcp.a-orders.public", Type.SRV).getSection(Section.ANSWER))
                 .extracting(Record::rdataToString)
                 .containsExactly("1 1 80 c0000201.addr.fairlead.");
-        assertThat(dns("b-billing.public", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-        assertThat(dns("secret", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+        assertThat(queryDns("b-billing.public", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+        assertThat(queryDns("secret", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
 
         revoke("dns", "a-orders");
-        assertThat(dns("a-orders.public", Type.A).getSection(Section.ANSWER)).isEmpty();
+        assertThat(queryDns("a-orders.public", Type.A).getSection(Section.ANSWER))
+                .isEmpty();
     }
 }

@@ -18,7 +18,7 @@ public final class EtcdProcess implements AutoCloseable {
 
     private final int port = FreePort.next();
     private final Process process;
-    private final Calls calls;
+    private final GrpcTestClient calls;
 
     /** Starts etcd with a new data directory. Its log file is created next to that directory. */
     public EtcdProcess(Path data) throws IOException {
@@ -40,7 +40,7 @@ public final class EtcdProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(data.resolveSibling("etcd.log").toFile())
                 .start();
-        calls = new Calls(port);
+        calls = new GrpcTestClient(port);
         Awaitility.await("etcd serves")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
@@ -54,8 +54,8 @@ public final class EtcdProcess implements AutoCloseable {
 
     /** Returns whether etcd and etcdctl are installed. */
     public static boolean isInstalled() throws InterruptedException {
-        return ClientProgram.works(Map.of(), List.of("etcd", "--version"))
-                && ClientProgram.works(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version"));
+        return ClientProgram.runsSuccessfully(Map.of(), List.of("etcd", "--version"))
+                && ClientProgram.runsSuccessfully(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version"));
     }
 
     /** Restores a snapshot into a new etcd data directory. */
@@ -99,7 +99,7 @@ public final class EtcdProcess implements AutoCloseable {
         return "http://" + address();
     }
 
-    public Calls calls() {
+    public GrpcTestClient grpcClient() {
         return calls;
     }
 

@@ -57,7 +57,7 @@ class EtcdReadyTest {
     }
 
     @Test
-    void a_member_is_ready_when_it_has_a_leader_and_not_before() throws Exception {
+    void member_is_ready_when_it_has_a_leader_and_not_before() throws Exception {
         Process first = start(0);
         Process second = null;
         try {

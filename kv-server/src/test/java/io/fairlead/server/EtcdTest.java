@@ -24,13 +24,13 @@ class EtcdTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
-    void listen() {
+    void captureLog() {
         log.start();
         logger().addAppender(log);
     }
 
     @AfterEach
-    void stopListening() {
+    void stopCapturingLog() {
         logger().detachAppender(log);
     }
 
@@ -38,18 +38,18 @@ class EtcdTest {
         return (Logger) LoggerFactory.getLogger(EtcdTest.class.getPackageName());
     }
 
-    private List<String> said() {
+    private List<String> loggedMessages() {
         return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
-    private static ServerConfig read(Map<String, String> environment, String commandLine) {
+    private static ServerConfig parseConfig(Map<String, String> environment, String commandLine) {
         String[] arguments = commandLine.isEmpty() ? new String[0] : commandLine.split(" ", -1);
         return Objects.requireNonNull(Settings.read(Program.ETCD, arguments, environment));
     }
 
     @Test
-    void defaults_are_etcds() {
-        ServerConfig config = read(Map.of(), "--name infra0");
+    void defaults_match_etcd() {
+        ServerConfig config = parseConfig(Map.of(), "--name infra0");
 
         assertThat(config.dataDirectory()).isEqualTo(Path.of("infra0.etcd"));
         assertThat(config.heartbeatInterval()).hasMillis(100);
@@ -57,17 +57,18 @@ class EtcdTest {
     }
 
     @Test
-    void only_etcds_variables_count_and_not_beside_the_same_flag() {
-        assertThat(read(Map.of("ETCD_NAME", "a", "FAIRLEAD_NAME", "b"), "").name())
+    void only_etcd_environment_variables_apply_and_must_not_duplicate_a_flag() {
+        assertThat(parseConfig(Map.of("ETCD_NAME", "a", "FAIRLEAD_NAME", "b"), "")
+                        .name())
                 .isEqualTo("a");
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> read(Map.of("ETCD_NAME", "a"), "--name a"))
+                .isThrownBy(() -> parseConfig(Map.of("ETCD_NAME", "a"), "--name a"))
                 .withMessageContaining("--name is set both as a flag and as ETCD_NAME");
     }
 
     @Test
-    void a_member_of_patroni_is_warned_of_plain_text_and_of_nothing_else() {
-        ServerConfig config = read(
+    void patroni_configuration_warns_only_about_unencrypted_traffic() {
+        ServerConfig config = parseConfig(
                 Map.of(
                         "ETCD_LISTEN_PEER_URLS",
                         "http://0.0.0.0:2380",
@@ -78,12 +79,12 @@ class EtcdTest {
                         + " --initial-cluster-token tutorial --advertise-client-urls http://etcd1:2379");
 
         assertThat(config.members()).hasSize(2);
-        assertThat(said()).singleElement().asString().contains("not encrypted", "at http://0.0.0.0:2379");
+        assertThat(loggedMessages()).singleElement().asString().contains("not encrypted", "at http://0.0.0.0:2379");
     }
 
     @Test
-    void a_static_pod_of_kubernetes_without_tls_has_its_metrics_apart() {
-        ServerConfig config = read(
+    void kubernetes_static_pod_flags_without_tls_are_accepted() {
+        ServerConfig config = parseConfig(
                 Map.of(),
                 "--advertise-client-urls=http://10.0.0.1:2379 --data-dir=/var/lib/etcd"
                         + " --experimental-initial-corrupt-check=true --experimental-watch-progress-notify-interval=5s"
@@ -96,12 +97,12 @@ class EtcdTest {
         assertThat(config.watchProgressInterval()).hasSeconds(5);
         assertThat(config.rules().checksAtStart()).isTrue();
         assertThat(config.rules().comparesCompactions()).isTrue();
-        assertThat(said()).singleElement().asString().contains("not encrypted", "at http://10.0.0.1:2379");
+        assertThat(loggedMessages()).singleElement().asString().contains("not encrypted", "at http://10.0.0.1:2379");
     }
 
     @Test
-    void a_static_pod_of_kubernetes_speaks_tls_with_everybody() {
-        ServerConfig config = read(
+    void kubernetes_static_pod_flags_enable_client_and_peer_tls() {
+        ServerConfig config = parseConfig(
                 Map.of(),
                 "--advertise-client-urls=https://10.0.0.1:2379 --cert-file=/pki/server.crt --client-cert-auth=true"
                         + " --initial-advertise-peer-urls=https://10.0.0.1:2380 --initial-cluster=m1=https://10.0.0.1:2380"
@@ -112,16 +113,16 @@ class EtcdTest {
 
         assertThat(config.listenClients()).allMatch(ServerConfig.HostPortUrl::isSecure);
         assertThat(config.encryption().peers().authorities().path()).isEqualTo("/pki/ca.crt");
-        assertThat(said()).isEmpty();
+        assertThat(loggedMessages()).isEmpty();
     }
 
     @Test
-    void one_warning_says_why_something_changes_nothing() {
-        read(
+    void options_without_effect_are_explained_in_one_warning() {
+        parseConfig(
                 Map.of("ETCD_MAX_WALS", "3"),
                 "--snapshot-count=5000 --enable-pprof --max-snapshots 5 --log-outputs=stderr");
 
-        assertThat(said())
+        assertThat(loggedMessages())
                 .singleElement()
                 .asString()
                 .contains("--snapshot-count, ETCD_MAX_WALS (the Raft log is truncated", "--enable-pprof (use Java")
@@ -129,17 +130,17 @@ class EtcdTest {
     }
 
     @Test
-    void a_wrong_flag_is_told_from_other_mistakes() {
+    void unknown_flag_is_a_usage_error_but_an_invalid_value_is_not() {
         assertThatExceptionOfType(UsageException.class)
-                .isThrownBy(() -> read(Map.of(), "--data-dri /x"))
+                .isThrownBy(() -> parseConfig(Map.of(), "--data-dri /x"))
                 .withMessageContaining("did you mean --data-dir?");
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> read(Map.of(), "--initial-cluster-state old"))
+                .isThrownBy(() -> parseConfig(Map.of(), "--initial-cluster-state old"))
                 .isNotInstanceOf(UsageException.class);
     }
 
     @Test
-    void the_file_that_comes_with_etcd_is_taken(@TempDir Path directory) throws Exception {
+    void etcd_sample_configuration_file_is_accepted(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("etcd.conf.yml"), """
                 name: 'default'
                 data-dir:
@@ -161,24 +162,23 @@ class EtcdTest {
                 something-of-tomorrow: 1
                 """);
 
-        ServerConfig config = read(Map.of(), "--config-file " + file);
+        ServerConfig config = parseConfig(Map.of(), "--config-file " + file);
 
         assertThat(config.rules().quotaBackendBytes()).isEqualTo(8L << 30);
-        assertThat(said()).hasSize(2);
-        assertThat(said().get(0)).contains("unknown option --something-of-tomorrow");
-        assertThat(said().get(1))
+        assertThat(loggedMessages()).hasSize(2);
+        assertThat(loggedMessages().get(0)).contains("unknown option --something-of-tomorrow");
+        assertThat(loggedMessages().get(1))
                 .endsWith("have no effect in Fairlead: --enable-pprof (use Java Flight Recorder for profiling)");
     }
 
     @Test
-    void beside_a_file_flags_and_variables_neither_count_nor_contradict_each_other(@TempDir Path directory)
-            throws Exception {
+    void flags_and_environment_variables_are_ignored_with_a_config_file(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("etcd.yaml"), "name: a\n");
 
-        assertThat(read(Map.of("ETCD_NAME", "b"), "--name c --config-file " + file)
+        assertThat(parseConfig(Map.of("ETCD_NAME", "b"), "--name c --config-file " + file)
                         .name())
                 .isEqualTo("a");
-        assertThat(said())
+        assertThat(loggedMessages())
                 .containsExactly(
                         "--config-file is the only source of options, so these are ignored: [--name, ETCD_NAME]");
     }

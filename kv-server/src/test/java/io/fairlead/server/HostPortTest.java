@@ -21,8 +21,8 @@ class HostPortTest {
         "unix://localhost:2379, unix://localhost:2379",
         "unixs:/run/a.sock, unixs:///run/a.sock",
     })
-    void one_place_has_one_spelling(String written, String url) {
-        assertThat(HostPort.parse(written).url()).isEqualTo(url);
+    void urls_are_normalized(String input, String url) {
+        assertThat(HostPort.parse(input).url()).isEqualTo(url);
     }
 
     @ParameterizedTest
@@ -35,16 +35,16 @@ class HostPortTest {
         "unix://, needs the path of a file",
         "unix:///run/, needs the path of a file",
     })
-    void what_is_wrong_is_said(String written, String problem) {
+    void invalid_url_is_rejected_with_a_specific_message(String input, String problem) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> HostPort.parse(written))
+                .isThrownBy(() -> HostPort.parse(input))
                 .withMessageContaining(problem);
     }
 
     @Test
-    void nobody_is_told_to_go_everywhere() {
-        for (String everywhere : new String[] {"http://0.0.0.0:1", "http://[::]:1", "http://:1"}) {
-            HostPort listening = HostPort.parse(everywhere);
+    void wildcard_address_is_converted_to_a_reachable_address() {
+        for (String wildcard : new String[] {"http://0.0.0.0:1", "http://[::]:1", "http://:1"}) {
+            HostPort listening = HostPort.parse(wildcard);
             assertThat(listening.isWildcard()).isTrue();
             assertThat(listening.reachable().isWildcard()).isFalse();
             assertThat(listening.reachable().port()).isEqualTo(1);

@@ -25,7 +25,7 @@ public final class HttpTester {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String root;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** Creates a client for the member on the given loopback port. */
     public HttpTester(int port) {
@@ -33,13 +33,13 @@ public final class HttpTester {
     }
 
     /** Creates a client for the member on the given loopback port, with a custom response timeout. */
-    public HttpTester(int port, Duration patience) {
+    public HttpTester(int port, Duration timeout) {
         this.root = "http://127.0.0.1:" + port;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** The status, body and headers of an HTTP response. */
-    public record Answer(int status, String body, java.net.http.HttpHeaders headers) {
+    public record HttpResult(int status, String body, java.net.http.HttpHeaders headers) {
         /** Parses the body as JSON. */
         public JsonNode json() {
             try {
@@ -51,19 +51,19 @@ public final class HttpTester {
     }
 
     /** Sends a request without a body. */
-    public Answer send(String method, String path) {
+    public HttpResult send(String method, String path) {
         return send(method, path, "");
     }
 
     /** Sends a request with a text body. The {@code headers} alternate between names and values. */
-    public Answer send(String method, String path, String body, String... headers) {
+    public HttpResult send(String method, String path, String body, String... headers) {
         return send(method, path, body.getBytes(StandardCharsets.UTF_8), headers);
     }
 
     /** Sends a request with a binary body. The {@code headers} alternate between names and values. */
-    public Answer send(String method, String path, byte[] body, String... headers) {
+    public HttpResult send(String method, String path, byte[] body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(root + path))
-                .timeout(patience)
+                .timeout(timeout)
                 .method(
                         method,
                         body.length == 0
@@ -76,8 +76,8 @@ public final class HttpTester {
             // The request timeout applies only until the response headers arrive, so reading the body needs its own
             // timeout.
             HttpResponse<String> response = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                    .get(patience.toMillis() * 2, TimeUnit.MILLISECONDS);
-            return new Answer(response.statusCode(), response.body(), response.headers());
+                    .get(timeout.toMillis() * 2, TimeUnit.MILLISECONDS);
+            return new HttpResult(response.statusCode(), response.body(), response.headers());
         } catch (ExecutionException e) {
             throw new UncheckedIOException(e.getCause() instanceof IOException cause ? cause : new IOException(e));
         } catch (TimeoutException e) {
@@ -89,18 +89,18 @@ public final class HttpTester {
     }
 
     /** Opens a stream of server-sent events. */
-    public Events events(String path, String... headers) {
-        return events(HttpRequest.newBuilder(URI.create(root + path)), headers);
+    public EventStream openEventStream(String path, String... headers) {
+        return openEventStream(HttpRequest.newBuilder(URI.create(root + path)), headers);
     }
 
     /** Opens a stream of server-sent events with a POST request. */
-    public Events postForEvents(String path, String body, String... headers) {
-        return events(
+    public EventStream postForEvents(String path, String body, String... headers) {
+        return openEventStream(
                 HttpRequest.newBuilder(URI.create(root + path)).POST(HttpRequest.BodyPublishers.ofString(body)),
                 headers);
     }
 
-    private Events events(HttpRequest.Builder request, String... headers) {
+    private EventStream openEventStream(HttpRequest.Builder request, String... headers) {
         request.header("Accept", "text/event-stream");
         if (headers.length > 0) {
             request.headers(headers);
@@ -114,13 +114,13 @@ public final class HttpTester {
             throw new IllegalStateException(
                     opened.statusCode() + " " + opened.body().toList());
         }
-        Thread reader = new Thread(() -> read(opened.body(), received), "events");
+        Thread reader = new Thread(() -> readEvents(opened.body(), received), "events");
         reader.setDaemon(true);
         reader.start();
-        return new Events(received, opened.body());
+        return new EventStream(received, opened.body());
     }
 
-    private static void read(Stream<String> lines, BlockingQueue<Event> received) {
+    private static void readEvents(Stream<String> lines, BlockingQueue<Event> received) {
         String id = "";
         String kind = "message";
         String data = "";
@@ -146,12 +146,12 @@ public final class HttpTester {
     public record Event(String id, String kind, String data) {
         /** Parses the event's data as JSON. */
         public JsonNode json() {
-            return new Answer(200, data, java.net.http.HttpHeaders.of(java.util.Map.of(), (a, b) -> true)).json();
+            return new HttpResult(200, data, java.net.http.HttpHeaders.of(java.util.Map.of(), (a, b) -> true)).json();
         }
     }
 
     /** An open stream of server-sent events. */
-    public record Events(BlockingQueue<Event> received, Stream<String> body) implements AutoCloseable {
+    public record EventStream(BlockingQueue<Event> received, Stream<String> body) implements AutoCloseable {
         /** Waits for the next event and returns it. */
         public Event next() throws InterruptedException {
             Event event = received.poll(60, TimeUnit.SECONDS);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alibaba.nacos.api.NacosFactory;
 import com.alibaba.nacos.api.config.ConfigService;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.StaleParameter;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -22,63 +22,69 @@ class NoQuorumTest {
     private static final String SPRING = "/spring/orders/default";
     private static final String NACOS = "/nacos/v1/cs/configs?dataId=orders.yml&group=DEFAULT_GROUP";
     private static final String OFFSET = "nacos.server.grpc.port.offset";
-    private static final String[] ORDERS = Teams.as("orders");
+    private static final String[] ORDERS = AuthFixture.basicAuth("orders");
 
     /** A unique document value, because the Nacos client falls back to values that it cached in earlier runs. */
     private final String value = UUID.randomUUID().toString();
 
     @Test
-    void a_survivor_serves_marked_documents_also_after_a_restart() throws Exception {
+    void member_without_a_quorum_serves_documents_marked_as_stale_even_after_a_restart() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder()
                 .members(3)
                 .options("--bcrypt-cost=4", "--config-max-staleness=1h")
                 .start()) {
-            EmbeddedMember survivor = AdapterSupport.leader(kv);
+            EmbeddedMember survivor = AdapterSupport.awaitLeader(kv);
             HttpTester http = AdapterSupport.http(survivor);
-            Teams teams = Teams.enable(http).user("orders", "write document orders*");
-            teams.user("billing", "write document billing*").call("PUT", DOCUMENT, "a: v" + value);
-            assertThat(ageOf(teams.call("GET", SPRING, ""))).isZero();
+            AuthFixture teams = AuthFixture.enableAuth(http).addUser("orders", "write document orders*");
+            teams.addUser("billing", "write document billing*").sendAsRoot("PUT", DOCUMENT, "a: v" + value);
+            assertThat(stalenessSeconds(teams.sendAsRoot("GET", SPRING, ""))).isZero();
 
             kv.members().stream().filter(member -> member != survivor).forEach(EmbeddedMember::kill);
 
             assertServesStale(http);
-            assertThat(http.send("GET", DOCUMENT, "", teams.root()).status()).isEqualTo(503);
-            assertThat(http.send("GET", DOCUMENT + "?stale=10ms", "", teams.root())
+            assertThat(http.send("GET", DOCUMENT, "", teams.rootHeader()).status())
+                    .isEqualTo(503);
+            assertThat(http.send("GET", DOCUMENT + "?stale=10ms", "", teams.rootHeader())
                             .body())
                     .contains("no quorum is reachable", "more than the accepted");
-            assertThat(http.send("GET", DOCUMENT + "?stale=soon", "", teams.root())
+            assertThat(http.send("GET", DOCUMENT + "?stale=soon", "", teams.rootHeader())
                             .status())
                     .isEqualTo(400);
-            assertThat(http.send("POST", NACOS + "&stale&content=a:+v" + value, "", teams.root())
+            assertThat(http.send("POST", NACOS + "&stale&content=a:+v" + value, "", teams.rootHeader())
                             .status())
                     .as("a write that changes nothing must not be confirmed from stale data")
                     .isEqualTo(503);
             // After 10 s without a leader, a member rejects Nacos gRPC clients unless it serves stale reads.
-            eventually(() ->
-                    assertThat(ageOf(http.send("GET", SPRING, "", ORDERS))).isGreaterThan(12));
+            eventually(() -> assertThat(stalenessSeconds(http.send("GET", SPRING, "", ORDERS)))
+                    .isGreaterThan(12));
             assertThat(readWithNacosClient(survivor)).contains(value);
 
             survivor.stop();
             survivor.start();
 
             assertServesStale(http);
-            assertThat(ageOf(http.send("GET", SPRING, "", ORDERS))).isGreaterThan(12);
+            assertThat(stalenessSeconds(http.send("GET", SPRING, "", ORDERS))).isGreaterThan(12);
 
             kv.members().stream().filter(member -> member != survivor).forEach(EmbeddedMember::start);
-            eventually(() -> assertThat(ageOf(teams.call("GET", SPRING, ""))).isZero());
+            eventually(() -> assertThat(stalenessSeconds(teams.sendAsRoot("GET", SPRING, "")))
+                    .isZero());
         }
     }
 
     private void assertServesStale(HttpTester http) {
         for (String path :
                 List.of(SPRING, SPRING + "/main", "/spring/orders-default.yml", NACOS, DOCUMENT + "?stale")) {
-            Answer answer = http.send("GET", path, "", ORDERS);
-            assertThat(answer.body()).as(path).contains(value);
-            assertThat(ageOf(answer)).as(path).isPositive();
-            assertThat(http.send("GET", path, "", Teams.as("billing")).status()).isEqualTo(403);
-            assertThat(http.send("GET", path, "", Teams.as("unknown")).status()).isIn(401, 403);
+            HttpResult response = http.send("GET", path, "", ORDERS);
+            assertThat(response.body()).as(path).contains(value);
+            assertThat(stalenessSeconds(response)).as(path).isPositive();
+            assertThat(http.send("GET", path, "", AuthFixture.basicAuth("billing"))
+                            .status())
+                    .isEqualTo(403);
+            assertThat(http.send("GET", path, "", AuthFixture.basicAuth("unknown"))
+                            .status())
+                    .isIn(401, 403);
         }
-        Answer changed = http.send(
+        HttpResult changed = http.send(
                 "POST",
                 "/nacos/v1/cs/configs/listener?username=orders&password=orders",
                 "Listening-Configs=orders.yml%02DEFAULT_GROUP%02%01",
@@ -87,7 +93,7 @@ class NoQuorumTest {
                 "Long-Pulling-Timeout",
                 "30000");
         assertThat(changed.body()).contains("orders.yml");
-        assertThat(ageOf(changed)).isPositive();
+        assertThat(stalenessSeconds(changed)).isPositive();
     }
 
     private static String readWithNacosClient(EmbeddedMember member) throws Exception {
@@ -105,7 +111,7 @@ class NoQuorumTest {
         }
     }
 
-    private static long ageOf(Answer answer) {
-        return answer.headers().firstValueAsLong(StaleParameter.HEADER).orElse(0);
+    private static long stalenessSeconds(HttpResult response) {
+        return response.headers().firstValueAsLong(StaleParameter.HEADER).orElse(0);
     }
 }

@@ -33,7 +33,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private List<String> options = List.of();
     private List<String> javaOptions = List.of();
-    private boolean areNamed;
+    private boolean usesHostNames;
     private String scheme = "http://";
 
     public ProcessCluster(Path directory, int size) {
@@ -50,13 +50,13 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Sets additional server flags, which apply from the next start of each member. */
-    public void setOptions(String... further) {
-        options = List.of(further);
+    public void setOptions(String... extraOptions) {
+        options = List.of(extraOptions);
     }
 
     /** Sets further JVM options, which apply from the next start. */
-    public void setJavaOptions(String... further) {
-        javaOptions = List.of(further);
+    public void setJavaOptions(String... extraOptions) {
+        javaOptions = List.of(extraOptions);
     }
 
     /**
@@ -75,13 +75,13 @@ public final class ProcessCluster implements AutoCloseable {
      * Makes members find their peers by host name, through a generated hosts file. Their JVMs are configured to cache
      * name lookups forever.
      */
-    public void useNames() throws IOException {
-        areNamed = true;
+    public void useHostNames() throws IOException {
+        usesHostNames = true;
         Files.writeString(directory.resolve("java.security"), "networkaddress.cache.ttl=-1\n");
-        writeNames();
+        writeHostsFile();
     }
 
-    private void writeNames() throws IOException {
+    private void writeHostsFile() throws IOException {
         StringBuilder lines = new StringBuilder("127.0.0.1 localhost\n");
         for (int member = 0; member < size(); member++) {
             lines.append(addresses[member]).append(" n").append(member).append(".test\n");
@@ -90,9 +90,9 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Maps the host name of a stopped member to another local address. */
-    public void readdress(int member, String address) throws IOException {
+    public void changeAddress(int member, String address) throws IOException {
         addresses[member] = address;
-        writeNames();
+        writeHostsFile();
     }
 
     public int size() {
@@ -110,7 +110,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     public void start(int member) throws IOException {
         int[] all = new int[size()];
-        Arrays.setAll(all, each -> each);
+        Arrays.setAll(all, index -> index);
         start(member, all);
     }
 
@@ -126,10 +126,10 @@ public final class ProcessCluster implements AutoCloseable {
 
     private void start(int member, String state, int... initialMembers) throws IOException {
         List<String> initialCluster = new ArrayList<>();
-        for (int each : initialMembers) {
-            initialCluster.add("n" + each + "=" + peerUrl(each));
+        for (int index : initialMembers) {
+            initialCluster.add("n" + index + "=" + peerUrl(index));
         }
-        List<String> command = new ArrayList<>(program());
+        List<String> command = new ArrayList<>(serverCommand());
         command.addAll(1, javaOptions);
         command.addAll(List.of(
                 "--name",
@@ -152,7 +152,7 @@ public final class ProcessCluster implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(member).toFile()));
-        if (areNamed) {
+        if (usesHostNames) {
             builder.environment()
                     .put(
                             "JDK_JAVA_OPTIONS",
@@ -163,11 +163,11 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Assigns a new peer port to a stopped member. */
-    public void move(int member) {
+    public void changePeerPort(int member) {
         peerPorts[member] = FreePort.next();
     }
 
-    private static List<String> program() {
+    private static List<String> serverCommand() {
         String other = System.getProperty("members");
         return other != null
                 ? List.of(other)
@@ -200,7 +200,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public String peerUrl(int member) {
-        return scheme + (areNamed ? "n" + member + ".test" : addresses[member]) + ":" + peerPorts[member];
+        return scheme + (usesHostNames ? "n" + member + ".test" : addresses[member]) + ":" + peerPorts[member];
     }
 
     /** Creates a client that connects to one member. */
@@ -213,15 +213,18 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Creates a client for all members that authenticates as a user whose password equals the user name. */
     public Client client(String user) {
-        return clientOfAll().user(bytes(user)).password(bytes(user)).build();
+        return clientBuilderForAllMembers()
+                .user(bytes(user))
+                .password(bytes(user))
+                .build();
     }
 
     /** Creates a client for all members. */
     public Client client() {
-        return clientOfAll().build();
+        return clientBuilderForAllMembers().build();
     }
 
-    private ClientBuilder clientOfAll() {
+    private ClientBuilder clientBuilderForAllMembers() {
         String[] all = new String[size()];
         for (int member = 0; member < size(); member++) {
             all[member] = clientUrl(member);

@@ -24,18 +24,18 @@ class TeamFailoverTest {
     void permissions_and_owners_survive_a_failover_and_a_restart() throws Exception {
         try (EmbeddedKv kv =
                 EmbeddedKv.builder().members(3).options("--bcrypt-cost=4").start()) {
-            EmbeddedMember follower = AdapterSupport.other(kv, AdapterSupport.leader(kv));
+            EmbeddedMember follower = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
             HttpTester http = AdapterSupport.http(follower);
-            Teams teams = Teams.enable(http)
-                    .user("orders", "write service orders", "write consul-key orders/", "write znode /orders")
-                    .user("billing", "write service billing", "write consul-key billing/")
-                    .role("discovery", "read service *")
-                    .anonymous("eureka", "discovery");
-            String token = teams.token("orders", "orders");
-            String[] orders = Teams.bearer(token);
-            String[] revoked = Teams.bearer(teams.token("revoked", "orders"));
+            AuthFixture teams = AuthFixture.enableAuth(http)
+                    .addUser("orders", "write service orders", "write consul-key orders/", "write znode /orders")
+                    .addUser("billing", "write service billing", "write consul-key billing/")
+                    .addRole("discovery", "read service *")
+                    .setAnonymousRole("eureka", "discovery");
+            String token = teams.createToken("orders", "orders");
+            String[] orders = AuthFixture.bearer(token);
+            String[] revoked = AuthFixture.bearer(teams.createToken("revoked", "orders"));
             assertThat(http.send("PUT", INSTANCE, PERSISTENT, revoked).status()).isBetween(200, 201);
-            teams.call("DELETE", "/auth/v1/tokens/revoked", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/tokens/revoked", "");
             String session = http.send("PUT", "/v1/session/create", "{}", orders)
                     .json()
                     .get("ID")
@@ -44,7 +44,7 @@ class TeamFailoverTest {
                             .body())
                     .contains("true");
 
-            try (CuratorFramework curator = curator(kv, token)) {
+            try (CuratorFramework curator = startCuratorClient(kv, token)) {
                 curator.create()
                         .creatingParentsIfNeeded()
                         .withMode(CreateMode.EPHEMERAL)
@@ -60,17 +60,17 @@ class TeamFailoverTest {
 
                 // The Consul session has no TTL, so it ends only because its owner is deleted.
                 teams.deleteUser("orders");
-                eventually(() -> assertThat(
-                                teams.call("GET", "/v1/kv/orders/lock", "").body())
+                eventually(() -> assertThat(teams.sendAsRoot("GET", "/v1/kv/orders/lock", "")
+                                .body())
                         .doesNotContain(session));
-                eventually(() -> assertThat(http.send("GET", "/znodes/v1/orders/leader", "", teams.root())
+                eventually(() -> assertThat(http.send("GET", "/znodes/v1/orders/leader", "", teams.rootHeader())
                                 .status())
                         .isEqualTo(404));
             }
         }
     }
 
-    private static CuratorFramework curator(EmbeddedKv kv, String token) {
+    private static CuratorFramework startCuratorClient(EmbeddedKv kv, String token) {
         CuratorFramework client = CuratorFrameworkFactory.builder()
                 .connectString(
                         kv.members().stream().map(EmbeddedMember::zooKeeper).collect(Collectors.joining(",")))
@@ -82,7 +82,7 @@ class TeamFailoverTest {
     }
 
     private static void assertPermissions(EmbeddedKv kv, String[] orders, String[] revoked, String session) {
-        String[] billing = Teams.as("billing");
+        String[] billing = AuthFixture.basicAuth("billing");
         for (EmbeddedMember member : kv.members()) {
             if (!member.isRunning()) {
                 continue;

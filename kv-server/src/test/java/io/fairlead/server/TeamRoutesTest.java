@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.WebRoutes.Route;
 import io.fairlead.server.replica.Protocol;
 import java.io.IOException;
@@ -73,12 +73,12 @@ class TeamRoutesTest {
     private final SoftAssertions softly = new SoftAssertions();
     private final TestMember member;
     private final HttpTester http;
-    private final Teams teams;
+    private final AuthFixture teams;
 
     TeamRoutesTest() throws IOException {
         member = new TestMember("--enable-v2", "--zookeeper-port=" + FreePort.next());
         http = new HttpTester(member.port());
-        teams = Teams.enable(http);
+        teams = AuthFixture.enableAuth(http);
     }
 
     @Test
@@ -87,9 +87,9 @@ class TeamRoutesTest {
             String[] alpha = addUser("alpha", "write", "alpha*");
             String[] beta = addUser("beta", "write", "beta*");
             String[] reader = addUser("reader", "read", "*");
-            teams.role("discovery", "read service * *");
+            teams.addRole("discovery", "read service * *");
             for (Protocol protocol : Protocol.values()) {
-                teams.anonymous(protocol.label(), "discovery");
+                teams.setAnonymousRole(protocol.label(), "discovery");
             }
             createObjects("beta");
             Map<String, String> before = createObjects("alpha");
@@ -102,23 +102,23 @@ class TeamRoutesTest {
                 }
                 checkOtherTeam(route, beta);
                 checkAnonymous(route);
-                Answer read = send(route, "alpha", reader);
+                HttpResult read = send(route, "alpha", reader);
                 if (route.method().equals("GET") && !name.matches(FOR_OPERATORS + "|GET /auth/.*")) {
                     softly.assertThat(read.status())
                             .as("reader: " + name + read.body())
                             .isNotIn(401, 403);
                 }
                 if (!route.method().equals("GET")) {
-                    softly.assertThat(revisionsOfAlpha())
+                    softly.assertThat(keyRevisionsOfTeamAlpha())
                             .as("changed by others: " + name)
                             .isEqualTo(before);
                 }
 
-                Answer own = send(route, "alpha", alpha);
+                HttpResult own = send(route, "alpha", alpha);
                 softly.assertThat(own.status() == 401 || own.status() == 403)
                         .as("owner refused: " + name + own.body())
                         .isEqualTo(name.matches(FOR_OPERATORS));
-                if (!route.method().equals("GET") && !revisionsOfAlpha().equals(before)) {
+                if (!route.method().equals("GET") && !keyRevisionsOfTeamAlpha().equals(before)) {
                     before = createObjects("alpha");
                 }
             }
@@ -129,25 +129,25 @@ class TeamRoutesTest {
 
     private void checkOtherTeam(Route route, String[] beta) {
         String name = "other team: " + route.method() + " " + route.template();
-        Answer existing = send(route, "alpha", beta);
+        HttpResult existing = send(route, "alpha", beta);
         softly.assertThat(existing.body()).as(name).doesNotContain(METADATA + "alpha", CONTENT);
         softly.assertThat(existing.status())
                 .as(name + " must not reveal what exists: " + existing.body())
                 .isEqualTo(send(route, "missing", beta).status());
         if (route.method().equals("GET")) {
-            Answer own = send(route, "beta", beta);
+            HttpResult own = send(route, "beta", beta);
             softly.assertThat(own.body()).as(name).doesNotContainIgnoringCase("alpha");
         }
     }
 
     private void checkAnonymous(Route route) {
         String name = route.method() + " " + route.template();
-        Answer answer = send(route, "alpha", ANONYMOUS);
-        softly.assertThat(answer.body()).as("anonymous: " + name).doesNotContain(CONTENT);
+        HttpResult response = send(route, "alpha", ANONYMOUS);
+        softly.assertThat(response.body()).as("anonymous: " + name).doesNotContain(CONTENT);
         if (name.matches("GET (/registry/v1/services|/eureka/apps|/v1/catalog|/v1/health|.*/ns/instance).*")
                 && !name.endsWith("/watchers")) {
-            softly.assertThat(answer.status())
-                    .as("anonymous: " + name + answer.body())
+            softly.assertThat(response.status())
+                    .as("anonymous: " + name + response.body())
                     .isNotIn(401, 403);
         }
     }
@@ -182,7 +182,7 @@ class TeamRoutesTest {
     }
 
     private String[] addUser(String user, String access, String names) {
-        teams.user(
+        teams.addUser(
                 user,
                 access + " service " + names,
                 access + " document " + names,
@@ -192,7 +192,7 @@ class TeamRoutesTest {
         // Access to etcd v2 keys is granted with ordinary etcd key-range permissions.
         byte[] prefix = ("/" + names.replace("*", "")).getBytes(UTF_8);
         Base64.Encoder base64 = Base64.getEncoder();
-        teams.call(
+        teams.sendAsRoot(
                 "POST",
                 "/v3/auth/role/grant",
                 "{'name':'%s','perm':{'permType':'%s','key':'%s','range_end':'%s'}}"
@@ -202,34 +202,34 @@ class TeamRoutesTest {
                                 access.equals("read") ? "READ" : "READWRITE",
                                 base64.encodeToString(prefix),
                                 base64.encodeToString(KeyRange.ofPrefix(prefix).to())));
-        return Teams.bearer(teams.token(user, user));
+        return AuthFixture.bearer(teams.createToken(user, user));
     }
 
     private Map<String, String> createObjects(String name) {
-        String[] root = teams.root();
+        String[] root = teams.rootHeader();
         String instance = "/registry/v1/services/" + name + "/instances/" + name;
         http.send("DELETE", instance, "", root);
-        teams.call(
+        teams.sendAsRoot(
                 "PUT",
                 instance,
                 "{\"host\":\"10.0.0.1\",\"port\":1,\"ttlSeconds\":3600,\"metadata\":{\"a\":\"" + METADATA + name
                         + "\"}}");
-        teams.call("PUT", "/config/v1/documents/" + name, CONTENT);
-        teams.call("PUT", "/config/v1/documents/" + name + ".yml", "a: " + CONTENT);
-        teams.call("PUT", "/v1/kv/" + name, CONTENT);
+        teams.sendAsRoot("PUT", "/config/v1/documents/" + name, CONTENT);
+        teams.sendAsRoot("PUT", "/config/v1/documents/" + name + ".yml", "a: " + CONTENT);
+        teams.sendAsRoot("PUT", "/v1/kv/" + name, CONTENT);
         http.send("DELETE", "/v2/keys/" + name + "?recursive=true", "", root);
-        teams.call("PUT", "/v2/keys/" + name + "?value=" + CONTENT, "");
+        teams.sendAsRoot("PUT", "/v2/keys/" + name + "?value=" + CONTENT, "");
         http.send("DELETE", "/znodes/v1/" + name, "", root);
-        teams.call("POST", "/znodes/v1/" + name, CONTENT);
-        return revisionsOfAlpha();
+        teams.sendAsRoot("POST", "/znodes/v1/" + name, CONTENT);
+        return keyRevisionsOfTeamAlpha();
     }
 
     /**
      * Returns the modification revisions of the team alpha's keys. Omits the znodes that mirror instances, because the
      * leader writes them in the background.
      */
-    private Map<String, String> revisionsOfAlpha() {
-        JsonNode all = teams.call(
+    private Map<String, String> keyRevisionsOfTeamAlpha() {
+        JsonNode all = teams.sendAsRoot(
                         "POST", "/v3/kv/range", "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"keys_only\":true}")
                 .json();
         Map<String, String> revisions = new TreeMap<>();
@@ -243,7 +243,7 @@ class TeamRoutesTest {
         return revisions;
     }
 
-    private Answer send(Route route, String object, String[] credentials) {
+    private HttpResult send(Route route, String object, String[] credentials) {
         String name = route.method() + " " + route.template();
         String path = route.template()
                 .replace("{version}", "1")

@@ -51,7 +51,7 @@ import org.awaitility.Awaitility;
 
 /** Runs a complete server inside the test JVM as a single-member cluster, with a gRPC channel to it. */
 public final class TestMember implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final Path directory;
     private final int port;
@@ -75,7 +75,7 @@ public final class TestMember implements AutoCloseable {
             // A request waits only briefly for a leader, which is not enough on an overloaded machine.
             server.caughtUp()
                     .copy()
-                    .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join();
         }
         channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
@@ -113,8 +113,8 @@ public final class TestMember implements AutoCloseable {
     }
 
     /** Creates a gRPC stub whose deadline is one minute from now. */
-    public <S extends AbstractStub<S>> S stub(Function<Channel, S> make) {
-        return make.apply(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    public <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
+        return factory.apply(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns a blocking stub for etcd's KV service. */
@@ -161,9 +161,9 @@ public final class TestMember implements AutoCloseable {
     }
 
     /** Waits until no key with the given prefix exists. */
-    public void awaitGone(String key) {
+    public void awaitKeyDeleted(String key) {
         Awaitility.await(key + " is gone")
-                .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> getPrefix(key).getKvsCount() == 0);
     }
@@ -173,7 +173,7 @@ public final class TestMember implements AutoCloseable {
         return ClientCalls.blockingUnaryCall(
                 channel,
                 method(method, MethodDescriptor.MethodType.UNARY, request, response),
-                CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS),
+                CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS),
                 request);
     }
 
@@ -222,11 +222,11 @@ public final class TestMember implements AutoCloseable {
     public void close() throws IOException {
         channel.shutdownNow();
         server.close();
-        delete(directory);
+        deleteRecursively(directory);
     }
 
     /** Deletes a directory recursively. */
-    public static void delete(Path directory) throws IOException {
+    public static void deleteRecursively(Path directory) throws IOException {
         try (java.util.stream.Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
@@ -257,7 +257,7 @@ public final class TestMember implements AutoCloseable {
 
         /** Waits for the next response and returns it. */
         public A next() throws InterruptedException {
-            A message = received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            A message = received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (message == null) {
                 throw new AssertionError("timed out waiting for a message; call status: " + status.getNow(Status.OK));
             }
@@ -267,7 +267,7 @@ public final class TestMember implements AutoCloseable {
         /**
          * Waits for the first response and returns it, or returns the final status if the call ends without a response.
          */
-        public Object first() throws InterruptedException {
+        public Object firstResponseOrStatus() throws InterruptedException {
             while (received.isEmpty() && !status.isDone()) {
                 A message = received.poll(10, TimeUnit.MILLISECONDS);
                 if (message != null) {
@@ -279,7 +279,7 @@ public final class TestMember implements AutoCloseable {
 
         /** Waits until the call ends, and returns its status. */
         public Status status() throws Exception {
-            return status.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return status.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
 
         @Override

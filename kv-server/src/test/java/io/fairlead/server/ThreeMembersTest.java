@@ -50,22 +50,22 @@ class ThreeMembersTest {
             CountDownLatch done = new CountDownLatch(WRITERS);
             for (int writer = 0; writer < WRITERS; writer++) {
                 int id = writer;
-                writers.execute(() -> write(() -> cluster.client(survivor), id, stop, done));
+                writers.execute(() -> writeUntilStopped(() -> cluster.client(survivor), id, stop, done));
             }
-            awaitMore(500);
+            awaitMoreWrites(500);
 
             cluster.kill(leader);
             long killed = System.nanoTime();
-            awaitMore(1);
+            awaitMoreWrites(1);
             System.out.println("writes resumed " + (System.nanoTime() - killed) / 1_000_000 + " ms after the kill");
-            awaitMore(500);
+            awaitMoreWrites(500);
             stop.set(true);
             assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
             writers.shutdown();
             cluster.start(leader);
             cluster.awaitServing(leader);
 
-            assertEverythingEverywhere(cluster);
+            assertAllMembersHaveAllWrites(cluster);
         }
     }
 
@@ -78,13 +78,13 @@ class ThreeMembersTest {
             CountDownLatch done = new CountDownLatch(WRITERS);
             for (int writer = 0; writer < WRITERS; writer++) {
                 int id = writer;
-                writers.execute(() -> write(cluster::client, id, stop, done));
+                writers.execute(() -> writeUntilStopped(cluster::client, id, stop, done));
             }
             for (int round = 0; round < 2; round++) {
                 for (int member = 0; member < cluster.size(); member++) {
-                    awaitMore(200);
+                    awaitMoreWrites(200);
                     cluster.kill(member);
-                    awaitMore(200);
+                    awaitMoreWrites(200);
                     cluster.start(member);
                     cluster.awaitServing(member);
                 }
@@ -93,7 +93,7 @@ class ThreeMembersTest {
             assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
             writers.shutdown();
 
-            assertEverythingEverywhere(cluster);
+            assertAllMembersHaveAllWrites(cluster);
         }
     }
 
@@ -103,9 +103,9 @@ class ThreeMembersTest {
             cluster.startAll();
             AtomicBoolean stop = new AtomicBoolean();
             CountDownLatch done = new CountDownLatch(1);
-            Thread writer = new Thread(() -> write(() -> cluster.client(0), 0, stop, done));
+            Thread writer = new Thread(() -> writeUntilStopped(() -> cluster.client(0), 0, stop, done));
             writer.start();
-            awaitMore(300);
+            awaitMoreWrites(300);
             for (int member = 0; member < 3; member++) {
                 cluster.kill(member);
             }
@@ -114,7 +114,7 @@ class ThreeMembersTest {
 
             cluster.startAll();
 
-            assertEverythingEverywhere(cluster);
+            assertAllMembersHaveAllWrites(cluster);
             for (int member = 0; member < 3; member++) {
                 assertThat(cluster.stop(member)).as("exit code on SIGTERM").isZero();
             }
@@ -125,7 +125,7 @@ class ThreeMembersTest {
      * Writes unique keys until stopped, and records the acknowledged ones. A failed write may or may not have been
      * applied.
      */
-    private void write(Supplier<Client> connect, int id, AtomicBoolean stop, CountDownLatch done) {
+    private void writeUntilStopped(Supplier<Client> connect, int id, AtomicBoolean stop, CountDownLatch done) {
         try (Client client = connect.get()) {
             for (int i = 0; !stop.get(); i++) {
                 String key = "w" + id + "/" + i;
@@ -146,7 +146,7 @@ class ThreeMembersTest {
         }
     }
 
-    private void awaitMore(int count) {
+    private void awaitMoreWrites(int count) {
         int before = acknowledged.size();
         Awaitility.await(count + " more acknowledged writes")
                 .atMost(Duration.ofSeconds(60))
@@ -154,7 +154,7 @@ class ThreeMembersTest {
                 .until(() -> acknowledged.size() >= before + count);
     }
 
-    private void assertEverythingEverywhere(ProcessCluster cluster) throws Exception {
+    private void assertAllMembersHaveAllWrites(ProcessCluster cluster) throws Exception {
         long revision = 0;
         Integer hash = null;
         for (int member = 0; member < cluster.size(); member++) {
@@ -173,13 +173,13 @@ class ThreeMembersTest {
                 assertThat(found).as("member %d", member).containsAllEntriesOf(acknowledged);
                 revision = member == 0 ? all.getHeader().getRevision() : revision;
                 assertThat(all.getHeader().getRevision()).isEqualTo(revision);
-                HashKVResponse answer = client.getMaintenanceClient()
+                HashKVResponse response = client.getMaintenanceClient()
                         .hashKV(cluster.clientUrl(member), revision)
                         .get(30, TimeUnit.SECONDS);
-                assertThat(answer.getHash())
+                assertThat(response.getHash())
                         .as("hash of member %d", member)
-                        .isEqualTo(hash == null ? answer.getHash() : hash);
-                hash = answer.getHash();
+                        .isEqualTo(hash == null ? response.getHash() : hash);
+                hash = response.getHash();
             }
         }
     }

@@ -2,19 +2,19 @@ package io.fairlead.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import org.junit.jupiter.api.Test;
 
 class UnsupportedEndpointsTest {
     @Test
-    void each_protocol_refuses_an_unsupported_endpoint_in_its_own_form() throws Exception {
+    void unsupported_endpoint_is_rejected_in_the_error_format_of_its_protocol() throws Exception {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
 
-            Answer consul = http.send("GET", "/v1/acl/tokens");
+            HttpResult consul = http.send("GET", "/v1/acl/tokens");
             assertThat(consul.status()).isEqualTo(404);
             assertThat(consul.body()).isEqualTo("GET /v1/acl/tokens is not supported");
-            Answer method = http.send("POST", "/v1/kv/a");
+            HttpResult method = http.send("POST", "/v1/kv/a");
             assertThat(method.status()).isEqualTo(405);
             assertThat(method.body()).startsWith("POST /v1/kv/a is not supported");
             assertThat(method.headers().firstValue("allow")).hasValue("GET, PUT, DELETE");

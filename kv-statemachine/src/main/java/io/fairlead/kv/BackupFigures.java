@@ -37,7 +37,7 @@ public record BackupFigures(long hash, long revision, long keys, long bytes, Str
                     hash.update(key);
                     hash.update(value);
                     if (bucket.equals("key")) {
-                        revision[0] = RestoreSource.main(file, key);
+                        revision[0] = RestoreSource.mainRevision(file, key);
                         ByteString name = KeyValue.parseFrom(value).getKey();
                         boolean unused = RestoreSource.isDeletion(key) ? live.remove(name) : live.add(name);
                     } else if (bucket.equals("meta") && RestoreSource.isNamed(key, "storageVersion")) {

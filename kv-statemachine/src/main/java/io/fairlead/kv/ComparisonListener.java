@@ -18,10 +18,10 @@ public interface ComparisonListener {
     /**
      * Called when a member's hash differs from that of the majority.
      *
-     * @param wrong the member and its hash. It may describe an earlier store of that member, because replaying the log
+     * @param mismatch the member and its hash. It may describe an earlier store of that member, because replaying the log
      *     repeats this call
      */
-    void found(StoreHashRequest wrong);
+    void found(StoreHashRequest mismatch);
 
     /** A listener that ignores all events. */
     ComparisonListener NONE = new ComparisonListener() {
@@ -31,6 +31,6 @@ public interface ComparisonListener {
         }
 
         @Override
-        public void found(StoreHashRequest wrong) {}
+        public void found(StoreHashRequest mismatch) {}
     };
 }

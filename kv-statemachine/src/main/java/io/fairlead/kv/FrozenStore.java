@@ -33,11 +33,11 @@ public final class FrozenStore implements AutoCloseable {
     /**
      * Hashes all data that must be equal on all members. This reads the whole store and can take a long time.
      *
-     * @param hasGivenUp polled periodically; returns true to cancel
+     * @param isCanceled polled periodically; returns true to cancel
      * @return the hash, or empty if the call was canceled
      */
-    public OptionalLong hash(BooleanSupplier hasGivenUp) {
-        return StoreHash.hash(view, rest -> TableHash.update(rest, view), hasGivenUp);
+    public OptionalLong hash(BooleanSupplier isCanceled) {
+        return StoreHash.hash(view, rest -> TableHash.update(rest, view), isCanceled);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.fairlead.kv;
 
-import io.fairlead.kv.backup.Blobs;
 import io.fairlead.kv.backup.Bucket;
+import io.fairlead.kv.backup.ChunkedOutputStream;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltWriter;
 import io.fairlead.kv.bolt.Layout;
@@ -39,9 +39,9 @@ public final class KvBackup implements AutoCloseable {
 
     private final View view;
     private final List<Member> members;
-    private final Blobs blobs;
-    private final HeldView held;
-    private @Nullable Walk walk;
+    private final ChunkedOutputStream blobs;
+    private final HeldView heldView;
+    private @Nullable BucketPass pass;
     private @Nullable Layout layout;
 
     /**
@@ -54,29 +54,29 @@ public final class KvBackup implements AutoCloseable {
     KvBackup(View view, List<Member> members, int blobBytes) {
         this.view = view;
         this.members = members;
-        blobs = new Blobs(blobBytes);
-        held = new HeldView(view);
-        held.allowAbort();
+        blobs = new ChunkedOutputStream(blobBytes);
+        heldView = new HeldView(view);
+        heldView.allowAbort();
     }
 
     /** One pass over all buckets. */
-    private static final class Walk {
+    private static final class BucketPass {
         private final BoltWriter out;
-        private final Iterator<Bucket> rest;
+        private final Iterator<Bucket> remainingBuckets;
         private @Nullable Bucket current;
 
-        Walk(BoltWriter out, List<Bucket> buckets) {
+        BucketPass(BoltWriter out, List<Bucket> buckets) {
             this.out = out;
-            rest = buckets.iterator();
+            remainingBuckets = buckets.iterator();
         }
 
         /** Writes the next part. Returns the layout when the pass is complete. */
-        @Nullable Layout step() throws IOException {
+        @Nullable Layout writeNextPart() throws IOException {
             if (current == null) {
-                if (!rest.hasNext()) {
+                if (!remainingBuckets.hasNext()) {
                     return out.finish();
                 }
-                current = rest.next();
+                current = remainingBuckets.next();
                 out.beginBucket(current.name());
             }
             if (!current.writeTo(out, STEP_BYTES)) {
@@ -93,18 +93,18 @@ public final class KvBackup implements AutoCloseable {
      * @return false if the size is now known or the backup is closed
      */
     public boolean measure() {
-        if (layout != null || !held.tryRetain()) {
+        if (layout != null || !heldView.tryRetain()) {
             return false;
         }
         try {
-            if (walk == null) {
-                walk = new Walk(BoltWriter.measuring(), EtcdBuckets.of(view, members));
+            if (pass == null) {
+                pass = new BucketPass(BoltWriter.forMeasuring(), EtcdBuckets.of(view, members));
             }
-            layout = walk.step();
+            layout = pass.writeNextPart();
             if (layout == null) {
                 return true;
             }
-            walk = new Walk(new BoltWriter(blobs, layout), EtcdBuckets.of(view, members));
+            pass = new BucketPass(new BoltWriter(blobs, layout), EtcdBuckets.of(view, members));
             return false;
         } catch (IOException e) {
             throw new UncheckedIOException(e); // Cannot happen: the output stream writes to memory.
@@ -127,17 +127,17 @@ public final class KvBackup implements AutoCloseable {
             throw new IllegalStateException("the size of the backup is not known yet; call measureAll() first");
         }
         try {
-            while (walk != null && !blobs.hasAny() && held.tryRetain()) {
+            while (pass != null && !blobs.hasCompletedChunks() && heldView.tryRetain()) {
                 try {
-                    if (walk.step() != null) {
-                        walk = null;
+                    if (pass.writeNextPart() != null) {
+                        pass = null;
                         blobs.close();
                     }
                 } finally {
                     view.release();
                 }
             }
-            return held.isClosed() ? List.of() : blobs.take();
+            return heldView.isClosed() ? List.of() : blobs.takeChunks();
         } catch (IOException e) {
             throw new UncheckedIOException(e); // Cannot happen: the output stream writes to memory.
         }
@@ -149,12 +149,12 @@ public final class KvBackup implements AutoCloseable {
      * @throws IOException if the backup is closed
      */
     public void measureAll() throws IOException {
-        boolean goesOn = true;
-        while (goesOn) {
-            goesOn = measure();
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = measure();
         }
         if (layout == null) {
-            throw closed();
+            throw closedException();
         }
     }
 
@@ -168,20 +168,20 @@ public final class KvBackup implements AutoCloseable {
         long bytes = bytes();
         MessageDigest digest = sha256();
         long written = 0;
-        for (List<byte[]> some = next(); !some.isEmpty(); some = next()) {
-            for (byte[] blob : some) {
+        for (List<byte[]> chunks = next(); !chunks.isEmpty(); chunks = next()) {
+            for (byte[] blob : chunks) {
                 digest.update(blob);
                 out.write(blob);
                 written += blob.length;
             }
         }
         if (written < bytes) {
-            throw closed();
+            throw closedException();
         }
         out.write(digest.digest());
     }
 
-    private static IOException closed() {
+    private static IOException closedException() {
         return new IOException("the backup was closed before it was completely written");
     }
 
@@ -196,6 +196,6 @@ public final class KvBackup implements AutoCloseable {
     /** Releases the view of the store. */
     @Override
     public void close() {
-        held.close();
+        heldView.close();
     }
 }

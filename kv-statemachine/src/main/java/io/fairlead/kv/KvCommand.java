@@ -28,8 +28,8 @@ import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.txn.Txns;
-import io.fairlead.kv.wire.InPlace;
 import io.fairlead.kv.wire.MalformedMessageException;
+import io.fairlead.kv.wire.ZeroCopyParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -154,31 +154,31 @@ public final class KvCommand {
     public static boolean grows(Kind kind, MessageLite request) {
         return switch (kind) {
             case PUT, LEASE_GRANT -> true;
-            case TXN -> Txns.puts((TxnRequest) request);
-            case TREE -> TreeWrites.grow(((TreeRequest) request).getWritesList());
+            case TXN -> Txns.containsPut((TxnRequest) request);
+            case TREE -> TreeWrites.mayGrowStore(((TreeRequest) request).getWritesList());
             case ATOMIC_WRITE ->
                 request instanceof AtomicWriteRequest write
                         && !write.getIgnoresQuota()
-                        && (write.getGrantsCount() > 0 || Txns.puts(write.getTxn()));
+                        && (write.getGrantsCount() > 0 || Txns.containsPut(write.getTxn()));
             default -> false;
         };
     }
 
     /** Encodes a command from a serialized request. The bytes are copied. */
     public static ByteBuffer encode(Kind kind, Origin origin, ByteBuffer request) {
-        ByteBuffer command = envelope(kind, origin, request.remaining());
+        ByteBuffer command = allocateWithHeader(kind, origin, request.remaining());
         return command.put(request.duplicate()).flip();
     }
 
     /** Encodes a command from a serialized request. The bytes are copied. */
     public static ByteBuffer encode(Kind kind, Origin origin, byte[] request) {
-        return envelope(kind, origin, request.length).put(request).flip();
+        return allocateWithHeader(kind, origin, request.length).put(request).flip();
     }
 
     /** Encodes a command from a request message. */
     public static ByteBuffer encode(Kind kind, Origin origin, MessageLite request) {
         int length = request.getSerializedSize();
-        ByteBuffer command = envelope(kind, origin, length);
+        ByteBuffer command = allocateWithHeader(kind, origin, length);
         try {
             request.writeTo(
                     CodedOutputStream.newInstance(command.array(), command.arrayOffset() + command.position(), length));
@@ -188,7 +188,7 @@ public final class KvCommand {
         return command.rewind();
     }
 
-    private static ByteBuffer envelope(Kind kind, Origin origin, int requestLength) {
+    private static ByteBuffer allocateWithHeader(Kind kind, Origin origin, int requestLength) {
         byte[] user = origin.user.isEmpty() ? new byte[0] : origin.user.getBytes(StandardCharsets.UTF_8);
         if (user.length > 0xFFFF) {
             throw new IllegalArgumentException("the user name has " + user.length + " bytes; the limit is 65535");
@@ -245,6 +245,6 @@ public final class KvCommand {
 
     /** Parses the request as the message type of the command's kind. */
     MessageLite request() throws InvalidProtocolBufferException {
-        return InPlace.parse(kind.parser, request);
+        return ZeroCopyParser.parse(kind.parser, request);
     }
 }

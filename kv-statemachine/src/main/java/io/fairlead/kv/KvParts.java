@@ -1,6 +1,6 @@
 package io.fairlead.kv;
 
-import io.fairlead.kv.mvcc.RangeParts;
+import io.fairlead.kv.mvcc.RangeStreamer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> one at a time; calls may block on disk I/O. Any thread may call {@link #close}.
  */
 public final class KvParts implements AutoCloseable {
-    private final @Nullable RangeParts parts;
+    private final @Nullable RangeStreamer parts;
     private final @Nullable KvError error;
 
-    private KvParts(@Nullable RangeParts parts, @Nullable KvError error) {
+    private KvParts(@Nullable RangeStreamer parts, @Nullable KvError error) {
         this.parts = parts;
         this.error = error;
     }
 
-    static KvParts of(RangeParts parts) {
+    static KvParts of(RangeStreamer parts) {
         return new KvParts(parts, null);
     }
 
@@ -41,7 +41,7 @@ public final class KvParts implements AutoCloseable {
         return error;
     }
 
-    private RangeParts parts() {
+    private RangeStreamer parts() {
         if (parts == null) {
             throw new IllegalStateException("there is no response: the request was rejected; see error()");
         }

@@ -5,8 +5,8 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
-import io.fairlead.kv.request.OperationCheck;
-import io.fairlead.kv.request.TxnCheck;
+import io.fairlead.kv.request.OperationValidator;
+import io.fairlead.kv.request.TxnValidator;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,17 +19,17 @@ public final class KvRequests {
 
     /** Validates a range request. Returns the error, or empty if the request is valid. */
     public static Optional<KvError> validate(RangeRequest request) {
-        return OperationCheck.check(request);
+        return OperationValidator.check(request);
     }
 
     /** Validates a put request. Returns the error, or empty if the request is valid. */
     public static Optional<KvError> validate(PutRequest request) {
-        return OperationCheck.check(request);
+        return OperationValidator.check(request);
     }
 
     /** Validates a delete request. Returns the error, or empty if the request is valid. */
     public static Optional<KvError> validate(DeleteRangeRequest request) {
-        return OperationCheck.check(request);
+        return OperationValidator.check(request);
     }
 
     /** Validates a transaction with the default operation limit. Returns the error, or empty if it is valid. */
@@ -41,12 +41,12 @@ public final class KvRequests {
      * Validates a transaction with a limit of {@code maxOps} operations. Returns the error, or empty if it is valid.
      */
     public static Optional<KvError> validate(TxnRequest request, int maxOps) {
-        return TxnCheck.check(request, maxOps);
+        return TxnValidator.check(request, maxOps);
     }
 
     /** Returns whether both branches contain only range requests. Such a transaction needs no log entry. */
     public static boolean isReadOnly(TxnRequest request) {
-        return onlyRanges(request.getSuccessList()) && onlyRanges(request.getFailureList());
+        return containsOnlyRanges(request.getSuccessList()) && containsOnlyRanges(request.getFailureList());
     }
 
     /** Returns whether both branches contain only serializable range requests, which may return stale data. */
@@ -54,7 +54,7 @@ public final class KvRequests {
         return allSerializable(request.getSuccessList()) && allSerializable(request.getFailureList());
     }
 
-    private static boolean onlyRanges(List<RequestOp> branch) {
+    private static boolean containsOnlyRanges(List<RequestOp> branch) {
         for (RequestOp op : branch) {
             if (!op.hasRequestRange()) {
                 return false;

@@ -3,7 +3,7 @@ package io.fairlead.kv;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltFile;
-import io.fairlead.kv.bolt.DamagedFileException;
+import io.fairlead.kv.bolt.CorruptFileException;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AuthState;
@@ -11,7 +11,7 @@ import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.rocks.Directories;
 import io.fairlead.kv.rocks.KvDatabase;
-import io.fairlead.kv.wal.LoggedEntry;
+import io.fairlead.kv.wal.EtcdLogEntry;
 import io.fairlead.kv.wire.MalformedMessageException;
 import io.fairlead.kv.wire.ProtoReader;
 import io.fairlead.raft.spi.Command;
@@ -47,20 +47,20 @@ public final class KvRestore {
     private final StoreWriter store;
     private final Terms terms;
     private final LongConsumer progress;
-    private final long last;
-    private final Set<Long> attached = new HashSet<>();
+    private final long lastRevision;
+    private final Set<Long> attachedLeases = new HashSet<>();
 
     private long changes;
 
     /** Whether the source has changes after the requested revision. */
-    private boolean hasLater;
+    private boolean hasLaterChanges;
 
     private KvRestore(RestoreSource source, StoreWriter store, Terms terms, LongConsumer progress) {
         this.source = source;
         this.store = store;
         this.terms = terms;
         this.progress = progress;
-        last = terms.revision == 0 ? Long.MAX_VALUE : terms.revision;
+        lastRevision = terms.revision == 0 ? Long.MAX_VALUE : terms.revision;
     }
 
     /**
@@ -134,7 +134,7 @@ public final class KvRestore {
                 try {
                     new KvRestore(source, store, terms, progress).run();
                 } finally {
-                    store.committed().release();
+                    store.committedView().release();
                 }
                 raiseFeatureLevel(db, options);
                 db.flush(true);
@@ -151,7 +151,7 @@ public final class KvRestore {
      */
     private static void raiseFeatureLevel(KvDatabase db, KvOptions options) {
         StoreWriter store = new StoreWriter(db, options);
-        View before = store.committed();
+        View before = store.committedView();
         try {
             store.featureLevel().raise(FeatureLevel.SUPPORTED);
             store.commit().release();
@@ -166,28 +166,29 @@ public final class KvRestore {
             throw new IOException(source.path() + " does not contain revision " + terms.revision
                     + ": its oldest revision is " + compacted);
         }
-        takeDatabase();
+        importDatabase();
         store.keys().skipTo(compacted);
         store.keys().compact(compacted);
         commit();
-        applyRest();
+        applyRemainingEntries();
         if (terms.revision > store.keys().revision()) {
-            if (!hasLater) {
+            if (!hasLaterChanges) {
                 throw new IOException(source.path() + " does not contain revision " + terms.revision
                         + ": its latest revision is " + store.keys().revision());
             }
             store.keys().skipTo(terms.revision);
         }
-        keepLeased();
+        recreateMissingLeases();
 
         // If revisions are already clock-based, skip only one, so that they do not run ahead of the clock.
         boolean isAtClock = terms.skipsToClock
                 && RestoredRevisions.isClockBased(store.keys().revision());
-        store.keys().skip(isAtClock ? 1 : Math.max(terms.skipsToClock ? 1 : 0, terms.skipped), terms.skipsToClock);
+        store.keys()
+                .skipRevisions(isAtClock ? 1 : Math.max(terms.skipsToClock ? 1 : 0, terms.skipped), terms.skipsToClock);
         commit();
     }
 
-    private void takeDatabase() throws IOException {
+    private void importDatabase() throws IOException {
         BoltFile file = source.database();
         try {
             file.read("lease", this::addLease);
@@ -195,35 +196,35 @@ public final class KvRestore {
             file.read("authRoles", (name, role) -> add(Role.parseFrom(role)));
             file.read("authUsers", (name, user) -> add(User.parseFrom(user)));
         } catch (MalformedMessageException | BufferUnderflowException e) {
-            throw new DamagedFileException(source.path(), "a record cannot be read: " + e);
+            throw new CorruptFileException(source.path(), "a record cannot be read: " + e);
         }
-        store.auth().set(authState());
+        store.auth().set(readAuthState());
     }
 
     /**
      * Applies the remaining log entries. An alarm may have rejected some, so alarms are restored for this step only.
      */
-    private void applyRest() throws IOException {
-        if (source.rest().isEmpty()) {
+    private void applyRemainingEntries() throws IOException {
+        if (source.unappliedEntries().isEmpty()) {
             return;
         }
         List<AlarmMember> alarms = new ArrayList<>();
         source.database().read("alarm", (alarm, nothing) -> alarms.add(AlarmMember.parseFrom(alarm)));
         store.alarms().set(alarms);
-        CommandDispatch dispatch = new CommandDispatch(store, this::commit, index -> {});
-        for (LoggedEntry entry : source.rest()) {
-            Optional<Command> command = LoggedRequest.command(entry);
-            if (command.isPresent() && !hasLater && store.keys().revision() < last) {
+        CommandDispatcher dispatch = new CommandDispatcher(store, this::commit, index -> {});
+        for (EtcdLogEntry entry : source.unappliedEntries()) {
+            Optional<Command> command = EtcdEntryConverter.toCommand(entry);
+            if (command.isPresent() && !hasLaterChanges && store.keys().revision() < lastRevision) {
                 var unused = dispatch.apply(command.get(), 0);
-                commitIfMuch();
+                commitIfLarge();
             }
         }
         store.alarms().set(List.of());
         commit();
     }
 
-    private void keepLeased() {
-        for (long lease : attached) {
+    private void recreateMissingLeases() {
+        for (long lease : attachedLeases) {
             if (store.leases().find(lease) == null
                     && !store.leases().keys(lease, 1, 1).keys().isEmpty()) {
                 store.leases().put(new Lease(lease, ENDED_LEASE_SECONDS, 0));
@@ -232,12 +233,12 @@ public final class KvRestore {
     }
 
     private void commit() {
-        View before = store.committed();
+        View before = store.committedView();
         var unused = store.commit();
         before.release();
     }
 
-    private void commitIfMuch() {
+    private void commitIfLarge() {
         if (store.uncommittedBytes() > MAX_BATCH_BYTES) {
             commit();
         }
@@ -247,33 +248,33 @@ public final class KvRestore {
         ProtoReader fields = new ProtoReader();
         fields.reset(lease, 0, lease.length);
         long seconds = 0;
-        long left = 0;
+        long remainingSeconds = 0;
         String owner = "";
         while (fields.next()) {
             seconds = fields.field() == 2 ? fields.int64() : seconds;
-            left = fields.field() == 3 ? fields.int64() : left;
+            remainingSeconds = fields.field() == 3 ? fields.int64() : remainingSeconds;
             if (fields.field() == EtcdBuckets.LEASE_OWNER_FIELD) {
                 owner = new String(lease, fields.offset(), fields.length(), StandardCharsets.UTF_8);
             }
         }
-        store.leases().put(new Lease(ByteBuffer.wrap(id).getLong(), seconds, left, owner));
-        commitIfMuch();
+        store.leases().put(new Lease(ByteBuffer.wrap(id).getLong(), seconds, remainingSeconds, owner));
+        commitIfLarge();
         return true;
     }
 
     private boolean addChange(byte[] revision, byte[] keyValue) throws IOException {
-        long main = RestoreSource.main(source.path(), revision);
-        if (main > last) {
-            hasLater = true;
+        long main = RestoreSource.mainRevision(source.path(), revision);
+        if (main > lastRevision) {
+            hasLaterChanges = true;
             return false;
         }
         int sub = (int) ByteBuffer.wrap(revision).getLong(9);
-        long lease = store.keys().adopt(new Revision(main, sub), RestoreSource.isDeletion(revision), keyValue);
+        long lease = store.keys().importChange(new Revision(main, sub), RestoreSource.isDeletion(revision), keyValue);
         if (lease != 0) {
-            attached.add(lease);
+            attachedLeases.add(lease);
         }
         progress.accept(++changes);
-        commitIfMuch();
+        commitIfLarge();
         return true;
     }
 
@@ -287,7 +288,7 @@ public final class KvRestore {
         return true;
     }
 
-    private AuthState authState() throws IOException {
+    private AuthState readAuthState() throws IOException {
         AuthState.Builder state = AuthState.newBuilder().setRevision(1);
         source.database().read("auth", (name, value) -> {
             if (RestoreSource.isNamed(name, "authEnabled") && value.length == 1) {

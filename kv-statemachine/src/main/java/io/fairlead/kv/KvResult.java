@@ -65,8 +65,8 @@ public final class KvResult {
     }
 
     /** Returns the result of a request that was rejected and had no effect. {@code details} is added to the message. */
-    public static KvResult failed(KvError error, String what) {
-        return new KvResult(0, what.getBytes(StandardCharsets.UTF_8), error);
+    public static KvResult failed(KvError error, String details) {
+        return new KvResult(0, details.getBytes(StandardCharsets.UTF_8), error);
     }
 
     /** Returns the result of a request that was executed at {@code revision}, but whose response is too large. */
@@ -121,12 +121,12 @@ public final class KvResult {
                 + ProtoWriter.int64Size(3, revision)
                 + ProtoWriter.int64Size(4, header.getRaftTerm());
         ProtoWriter writer = new ProtoWriter(ProtoWriter.messageSize(1, headerBytes) + body.length);
-        writer.header(1, headerBytes);
-        writer.int64(1, header.getClusterId());
-        writer.int64(2, header.getMemberId());
-        writer.int64(3, revision);
-        writer.int64(4, header.getRaftTerm());
-        writer.raw(body, 0, body.length);
+        writer.writeMessageHeader(1, headerBytes);
+        writer.writeInt64(1, header.getClusterId());
+        writer.writeInt64(2, header.getMemberId());
+        writer.writeInt64(3, revision);
+        writer.writeInt64(4, header.getRaftTerm());
+        writer.writeRaw(body, 0, body.length);
         return writer.finish();
     }
 

@@ -45,10 +45,10 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     private static final long FIRST_FLUSH_INDEX = 20_000;
 
     /** The size limit for a response that no caller on this member waits for. Its contents do not matter. */
-    private static final int MAX_UNREAD_ANSWER_BYTES = 64 << 10;
+    private static final int MAX_UNREAD_RESPONSE_BYTES = 64 << 10;
 
     /** The size limit for all responses of a batch, which are in memory at the same time. */
-    private static final long MAX_ANSWERS_BYTES =
+    private static final long MAX_BATCH_RESPONSE_BYTES =
             Math.max(KvResult.MAX_BODY_BYTES, Runtime.getRuntime().maxMemory() / 8);
 
     /** A flush is due after this many bytes of commands, even if they changed nothing. */
@@ -61,7 +61,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     private final Watches watches = new Watches(views);
     private KvDatabase db;
     private StoreWriter writer;
-    private CommandDispatch dispatch;
+    private CommandDispatcher dispatcher;
     private volatile Compactor compactor;
     private boolean closed;
     private long unflushedBytes;
@@ -72,26 +72,26 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         this.options = options;
         this.directories = directories;
         this.db = db;
-        writer = writerOf(db, options);
-        dispatch = new CommandDispatch(writer, this::commit, this::freeze);
+        writer = openWriter(db, options);
+        dispatcher = new CommandDispatcher(writer, this::commit, this::captureForComparison);
         compactor = new Compactor(db, options);
-        compactor.request(writer.keys().compactedRevision());
-        views.publish(writer.committed());
+        compactor.requestCompaction(writer.keys().compactedRevision());
+        views.publish(writer.committedView());
         store = new KvStore(
                 views,
                 () -> compactor,
                 writer.auth().accounts(),
                 writer.limits().limits(),
                 writer.featureLevel().current().number());
-        writer.keys().countIn(store.counters());
+        writer.keys().setCounters(store.counters());
     }
 
-    private static StoreWriter writerOf(KvDatabase db, KvOptions options) {
+    private static StoreWriter openWriter(KvDatabase db, KvOptions options) {
         try {
             StoreWriter opened = new StoreWriter(db, options);
             int level = opened.featureLevel().current().number();
             if (level > FeatureLevel.SUPPORTED) {
-                opened.committed().release();
+                opened.committedView().release();
                 throw new UnsupportedFeatureException("a store of feature level " + level);
             }
             return opened;
@@ -106,13 +106,13 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         Directories directories = Directories.open(directory);
         KvStateMachine machine =
                 new KvStateMachine(directories, KvDatabase.open(directories.current(), options), options);
-        StoreState state = machine.writer.committed().state();
+        StoreState state = machine.writer.committedView().state();
         LOG.info("store opened path={} revision={} applied={}", directory, state.revision(), state.appliedIndex());
         return machine;
     }
 
     /** Creates a state machine that takes over one reference to an open database. */
-    static KvStateMachine on(KvDatabase db, KvOptions options) {
+    static KvStateMachine fromDatabase(KvDatabase db, KvOptions options) {
         return new KvStateMachine(Directories.open(db.directory().resolve("..").normalize()), db, options);
     }
 
@@ -134,49 +134,49 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     @Override
     public KvResult apply(Command command) {
         KvResult[] result = new KvResult[1];
-        applyAll(List.of(command), (position, answer) -> result[position] = answer);
+        applyAll(List.of(command), (position, response) -> result[position] = response);
         return result[0];
     }
 
     @Override
     public void applyAll(List<Command> commands, Results<KvResult> results) {
-        KvResult[] answers = new KvResult[commands.size()];
-        int answered = 0;
-        long answerBytes = 0;
-        for (int i = 0; i < answers.length; i++) {
+        KvResult[] responses = new KvResult[commands.size()];
+        int completed = 0;
+        long responseBytes = 0;
+        for (int i = 0; i < responses.length; i++) {
             Command command = commands.get(i);
             if (writer.uncommittedBytes() > MAX_BATCH_BYTES) {
                 commit();
-                answered = answer(answers, answered, i, results);
+                completed = completeResults(responses, completed, i, results);
             }
             if (command.index() <= writer.appliedIndex()) {
                 // Already applied before a restart; no caller waits.
-                answers[i] = KvResult.of(writer.keys().revision());
+                responses[i] = KvResult.of(writer.keys().revision());
                 continue;
             }
             try {
-                answers[i] = dispatch.apply(command, maxAnswerBytes(command, answerBytes));
+                responses[i] = dispatcher.apply(command, maxResponseBytes(command, responseBytes));
             } catch (UnsupportedFeatureException e) {
                 LOG.error("cannot apply log entry: index={} cause={}", command.index(), e.getMessage());
                 commit();
-                answer(answers, answered, i, results);
+                completeResults(responses, completed, i, results);
                 throw e;
             }
-            answerBytes += answers[i].body().length;
+            responseBytes += responses[i].body().length;
             unflushedBytes += command.entry().payloadLength();
-            writer.applied(command.index(), command.term());
+            writer.markApplied(command.index(), command.term());
         }
         commit();
-        answer(answers, answered, answers.length, results);
+        completeResults(responses, completed, responses.length, results);
         flushIfDue();
     }
 
-    private static int maxAnswerBytes(Command command, long answerBytes) {
+    private static int maxResponseBytes(Command command, long responseBytes) {
         if (!command.awaited()) {
-            return MAX_UNREAD_ANSWER_BYTES;
+            return MAX_UNREAD_RESPONSE_BYTES;
         }
-        return (int)
-                Math.max(MAX_UNREAD_ANSWER_BYTES, Math.min(KvResult.MAX_BODY_BYTES, MAX_ANSWERS_BYTES - answerBytes));
+        return (int) Math.max(
+                MAX_UNREAD_RESPONSE_BYTES, Math.min(KvResult.MAX_BODY_BYTES, MAX_BATCH_RESPONSE_BYTES - responseBytes));
     }
 
     /**
@@ -199,42 +199,43 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         }
     }
 
-    private static int answer(KvResult[] answers, int from, int to, Results<KvResult> results) {
+    private static int completeResults(KvResult[] responses, int from, int to, Results<KvResult> results) {
         for (int i = from; i < to; i++) {
-            results.complete(i, answers[i]);
+            results.complete(i, responses[i]);
         }
         return to;
     }
 
     private void commit() {
         long compacted = writer.keys().compactedRevision();
-        boolean isCompaction = compacted != writer.committed().state().compactedRevision();
-        boolean hasSkipped =
-                !writer.keys().skipped().equals(writer.committed().state().skipped());
-        store.featureLevelReached(writer.featureLevel().current().number());
+        boolean isCompaction = compacted != writer.committedView().state().compactedRevision();
+        boolean hasSkipped = !writer.keys()
+                .skippedRevisions()
+                .equals(writer.committedView().state().skipped());
+        store.advanceFeatureLevel(writer.featureLevel().current().number());
         boolean changesAlarms =
-                !writer.alarms().raised().equals(writer.committed().table(RaisedAlarms.class));
+                !writer.alarms().activeAlarms().equals(writer.committedView().table(RaisedAlarms.class));
         views.publish(writer.commit());
         if (hasSkipped) {
             watches.skipped();
         }
         if (changesAlarms) {
-            store.alarmsChanged();
+            store.notifyAlarmsChanged();
         }
         List<LeaseChange> leaseChanges = writer.takeLeaseChanges();
         if (!leaseChanges.isEmpty()) {
-            store.leasesChanged(leaseChanges);
+            store.notifyLeasesChanged(leaseChanges);
         }
-        writer.members().takePublished().forEach(store::memberPublished);
-        dispatch.takeFound().forEach(store::storeFound);
+        writer.members().takePublished().forEach(store::notifyMemberPublished);
+        dispatcher.takeMismatches().forEach(store::notifyHashMismatch);
         watches.committed(writer.takeChanges());
         if (isCompaction) {
-            compactor.request(compacted);
+            compactor.requestCompaction(compacted);
         }
     }
 
-    private void freeze(long index) {
-        store.freeze(index);
+    private void captureForComparison(long index) {
+        store.captureForComparison(index);
     }
 
     /** Returns true: each reader uses an immutable view, so any thread can read. */
@@ -249,8 +250,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     }
 
     /** Marks the store as corrupt, as a read of a corrupt file does. For tests. */
-    void noteDamage() {
-        db.noteDamage();
+    void markCorrupt() {
+        db.markCorrupt();
     }
 
     /** Starts an asynchronous flush of the memtables to disk, so that {@link #durableIndex} advances. */
@@ -274,9 +275,9 @@ public final class KvStateMachine implements StateMachine<KvResult> {
                 throw new IOException("the store has applied index " + applied + ", but flushed only " + flushed);
             };
         }
-        Path checkpoint = directories.newCheckpoint();
+        Path checkpoint = directories.newCheckpointPath();
         db.checkpoint(checkpoint);
-        return new CheckpointSnapshot(checkpoint, new SnapshotManifest(lastIncludedIndex, applied), db::noteDamage);
+        return new CheckpointSnapshot(checkpoint, new SnapshotManifest(lastIncludedIndex, applied), db::markCorrupt);
     }
 
     @Override
@@ -290,29 +291,30 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     }
 
     private void replaceDatabase(InputStream snapshot, long lastIncludedIndex) throws IOException {
-        Path next = directories.next();
+        Path next = directories.createNext();
         FileStream.read(snapshot, next);
         KvDatabase restored = KvDatabase.open(next, options);
-        StoreWriter restoredWriter = writerOf(restored, options);
-        StoreState state = restoredWriter.committed().state();
+        StoreWriter restoredWriter = openWriter(restored, options);
+        StoreState state = restoredWriter.committedView().state();
         try {
             SnapshotManifest.check(next, state.appliedIndex(), lastIncludedIndex);
         } catch (IOException e) {
-            restoredWriter.committed().release();
+            restoredWriter.committedView().release();
             restored.markObsolete();
             restored.release();
             throw e;
         }
-        restoredWriter.applied(lastIncludedIndex, state.appliedTerm());
-        restoredWriter.committed().release();
+        restoredWriter.markApplied(lastIncludedIndex, state.appliedTerm());
+        restoredWriter.committedView().release();
         restoredWriter.commit();
         restored.flush(true);
-        store.featureLevelReached(restoredWriter.featureLevel().current().number());
+        store.advanceFeatureLevel(restoredWriter.featureLevel().current().number());
         directories.switchToNext();
         compactor.close();
-        store.restored(restoredWriter.auth().accounts(), restoredWriter.limits().limits());
-        boolean hasSkipped = !state.skipped().equals(writer.keys().skipped());
-        views.publish(restoredWriter.committed());
+        store.onSnapshotRestored(
+                restoredWriter.auth().accounts(), restoredWriter.limits().limits());
+        boolean hasSkipped = !state.skipped().equals(writer.keys().skippedRevisions());
+        views.publish(restoredWriter.committedView());
         if (hasSkipped) {
             watches.skipped();
         }
@@ -320,16 +322,16 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         db.release();
         db = restored;
         writer = restoredWriter;
-        writer.keys().countIn(store.counters());
-        dispatch = new CommandDispatch(writer, this::commit, this::freeze);
+        writer.keys().setCounters(store.counters());
+        dispatcher = new CommandDispatcher(writer, this::commit, this::captureForComparison);
         compactor = new Compactor(db, options);
-        compactor.request(writer.keys().compactedRevision());
+        compactor.requestCompaction(writer.keys().compactedRevision());
         watches.restored();
-        store.alarmsChanged();
+        store.notifyAlarmsChanged();
         writer.members()
-                .named()
+                .namedMembers()
                 .members()
-                .forEach(member -> store.memberPublished(
+                .forEach(member -> store.notifyMemberPublished(
                         PublishMemberRequest.newBuilder().setMember(member).build()));
         LOG.info("store restored revision={} applied={}", state.revision(), lastIncludedIndex);
     }
@@ -368,12 +370,12 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     private static final class CheckpointSnapshot implements Snapshot {
         private final Path directory;
         private final SnapshotManifest manifest;
-        private final Runnable onDamage;
+        private final Runnable onCorruption;
 
-        CheckpointSnapshot(Path directory, SnapshotManifest manifest, Runnable onDamage) {
+        CheckpointSnapshot(Path directory, SnapshotManifest manifest, Runnable onCorruption) {
             this.manifest = manifest;
             this.directory = directory;
-            this.onDamage = onDamage;
+            this.onCorruption = onCorruption;
         }
 
         /** Verifies the files first, so that corrupt data never replaces the data of another member. */
@@ -382,8 +384,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
             try {
                 TableFiles.verify(directory);
             } catch (StorageException e) {
-                if (e.isDamage()) {
-                    onDamage.run();
+                if (e.isCorruption()) {
+                    onCorruption.run();
                 }
                 throw new IOException("cannot send a snapshot of the store: " + e.getMessage(), e);
             }

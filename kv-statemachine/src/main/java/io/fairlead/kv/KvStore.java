@@ -9,11 +9,11 @@ import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.limit.ProposalCheck;
 import io.fairlead.kv.mvcc.ChangeReader;
 import io.fairlead.kv.mvcc.Compactor;
-import io.fairlead.kv.mvcc.EndedVersions;
 import io.fairlead.kv.mvcc.KeySpace;
 import io.fairlead.kv.mvcc.LastChange;
-import io.fairlead.kv.mvcc.RangeParts;
+import io.fairlead.kv.mvcc.ObsoleteVersions;
 import io.fairlead.kv.mvcc.RangeQuery;
+import io.fairlead.kv.mvcc.RangeStreamer;
 import io.fairlead.kv.mvcc.RevisionTimes;
 import io.fairlead.kv.mvcc.StoreHash;
 import io.fairlead.kv.mvcc.StoreState;
@@ -85,7 +85,7 @@ public final class KvStore {
     private volatile int featureLevel;
     private volatile IntConsumer featureLevelListener = level -> {};
     private volatile Consumer<List<LeaseChange>> leaseListener = changes -> {};
-    private volatile Consumer<PublishMemberRequest> memberListener = said -> {};
+    private volatile Consumer<PublishMemberRequest> memberListener = request -> {};
     private final Object alarmLock = new Object();
     private Consumer<List<AlarmMember>> alarmListener = alarms -> {};
     private volatile ComparisonListener comparisonListener = ComparisonListener.NONE;
@@ -110,12 +110,12 @@ public final class KvStore {
     public KvResult range(RangeRequest request) {
         counters.add(StoreCounters.Kind.RANGES, 1);
         return read(keySpace -> {
-            Optional<KvError> wrong = RangeQuery.check(keySpace, request);
-            if (wrong.isPresent()) {
-                return KvResult.failed(wrong.get());
+            Optional<KvError> error = RangeQuery.check(keySpace, request);
+            if (error.isPresent()) {
+                return KvResult.failed(error.get());
             }
             ProtoWriter out = new ProtoWriter(request.getRangeEnd().isEmpty() ? 0 : USUAL_RESPONSE_BYTES);
-            RangeQuery.answer(keySpace, request, out);
+            RangeQuery.execute(keySpace, request, out);
             return KvResult.of(keySpace.revision(), out.finish());
         });
     }
@@ -125,14 +125,14 @@ public final class KvStore {
      * body of a {@code RangeResponse}.
      *
      * @param partBytes the target size of a part, which may be exceeded by at most one value
-     * @param hasGivenUp polled periodically; returns true to cancel, after which the contents of the result are
+     * @param isCanceled polled periodically; returns true to cancel, after which the contents of the result are
      *     undefined
      * @return the result, which must be closed. It is an error if the response would exceed the maximum message size,
      *     or if there is not enough memory to sort the keys
      */
-    public KvParts range(RangeRequest request, int partBytes, BooleanSupplier hasGivenUp) {
+    public KvParts range(RangeRequest request, int partBytes, BooleanSupplier isCanceled) {
         counters.add(StoreCounters.Kind.RANGES, 1);
-        return parts(request, RangeParts.Fields.FOUND, partBytes, hasGivenUp);
+        return streamRange(request, RangeStreamer.Fields.FOUND, partBytes, isCanceled);
     }
 
     /**
@@ -150,17 +150,18 @@ public final class KvStore {
                 .setRangeEnd(request.getRangeEnd())
                 .setRevision(revision - 1)
                 .build();
-        return parts(before, RangeParts.Fields.DELETED, partBytes, () -> false);
+        return streamRange(before, RangeStreamer.Fields.DELETED, partBytes, () -> false);
     }
 
-    private KvParts parts(RangeRequest request, RangeParts.Fields fields, int partBytes, BooleanSupplier hasGivenUp) {
+    private KvParts streamRange(
+            RangeRequest request, RangeStreamer.Fields fields, int partBytes, BooleanSupplier isCanceled) {
         View view = views.acquire();
-        Optional<KvError> wrong = RangeQuery.check(new ViewReader(view), request);
-        if (wrong.isPresent()) {
+        Optional<KvError> error = RangeQuery.check(new ViewReader(view), request);
+        if (error.isPresent()) {
             view.release();
-            return KvParts.failed(wrong.get());
+            return KvParts.failed(error.get());
         }
-        RangeParts parts = new RangeParts(view, request, fields, partBytes, hasGivenUp);
+        RangeStreamer parts = new RangeStreamer(view, request, fields, partBytes, isCanceled);
         boolean isKept = false;
         try {
             isKept = parts.measure(MAX_SORTED_BYTES) && parts.bytes() <= MAX_MESSAGE_BYTES;
@@ -180,12 +181,12 @@ public final class KvStore {
     public KvResult page(RangeRequest request, int maxBytes) {
         counters.add(StoreCounters.Kind.RANGES, 1);
         return read(keySpace -> {
-            Optional<KvError> wrong = RangeQuery.check(keySpace, request);
-            if (wrong.isPresent()) {
-                return KvResult.failed(wrong.get());
+            Optional<KvError> error = RangeQuery.check(keySpace, request);
+            if (error.isPresent()) {
+                return KvResult.failed(error.get());
             }
             ProtoWriter out = new ProtoWriter(USUAL_RESPONSE_BYTES);
-            RangeQuery.page(keySpace, request, maxBytes, out);
+            RangeQuery.writePage(keySpace, request, maxBytes, out);
             return KvResult.of(keySpace.revision(), out.toByteArray());
         });
     }
@@ -200,9 +201,9 @@ public final class KvStore {
     public KvResult scan(KeyRange range, long revision, Consumer<KeyValue> visitor) {
         counters.add(StoreCounters.Kind.RANGES, 1);
         return read(keySpace -> {
-            Optional<KvError> wrong = RangeQuery.checkRevision(keySpace, revision);
-            if (wrong.isPresent()) {
-                return KvResult.failed(wrong.get());
+            Optional<KvError> error = RangeQuery.checkRevision(keySpace, revision);
+            if (error.isPresent()) {
+                return KvResult.failed(error.get());
             }
             keySpace.scan(range, revision, true, version -> {
                 visitor.accept(version.toMessage());
@@ -224,11 +225,11 @@ public final class KvStore {
         counters.add(StoreCounters.Kind.TXNS, 1);
         return read(keySpace -> {
             ProtoWriter out = new ProtoWriter(USUAL_RESPONSE_BYTES, MAX_TXN_BYTES);
-            Optional<KvError> wrong = Txns.read(keySpace, request, out);
-            if (wrong.isEmpty() && out.hasOverflowed()) {
-                wrong = Optional.of(KvError.RESPONSE_TOO_LARGE);
+            Optional<KvError> error = Txns.read(keySpace, request, out);
+            if (error.isEmpty() && out.hasOverflowed()) {
+                error = Optional.of(KvError.RESPONSE_TOO_LARGE);
             }
-            return wrong.map(KvResult::failed).orElseGet(() -> KvResult.of(keySpace.revision(), out.toByteArray()));
+            return error.map(KvResult::failed).orElseGet(() -> KvResult.of(keySpace.revision(), out.toByteArray()));
         });
     }
 
@@ -244,7 +245,7 @@ public final class KvStore {
     public KvResult changes(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
         return readView(view -> {
             StoreState state = view.state();
-            if (from < state.compactedRevision() || state.skipped().misleadFrom(from)) {
+            if (from < state.compactedRevision() || state.skipped().invalidatesWatchFrom(from)) {
                 return KvResult.failed(KvError.COMPACTED);
             }
             new ChangeReader(view).read(range, from, withPrevious, events);
@@ -274,9 +275,9 @@ public final class KvStore {
         return readView(view -> {
             long newest = view.state().revision();
             long compacted = view.state().compactedRevision();
-            Optional<KvError> wrong = RangeQuery.checkRevision(new ViewReader(view), revision);
-            if (wrong.isPresent()) {
-                return KvResult.failed(wrong.get());
+            Optional<KvError> error = RangeQuery.checkRevision(new ViewReader(view), revision);
+            if (error.isPresent()) {
+                return KvResult.failed(error.get());
             }
             long at = revision <= 0 ? newest : revision;
             RevisionHash hash = lastHash;
@@ -285,9 +286,9 @@ public final class KvStore {
                 lastHash = hash;
             }
             ProtoWriter out = new ProtoWriter(32);
-            out.int64(HASH, Integer.toUnsignedLong(hash.hash()));
-            out.int64(COMPACT_REVISION, hash.compacted());
-            out.int64(HASH_REVISION, at);
+            out.writeInt64(HASH, Integer.toUnsignedLong(hash.hash()));
+            out.writeInt64(COMPACT_REVISION, hash.compacted());
+            out.writeInt64(HASH_REVISION, at);
             return KvResult.of(newest, out.toByteArray());
         });
     }
@@ -392,11 +393,11 @@ public final class KvStore {
     public void onAlarms(Consumer<List<AlarmMember>> listener) {
         synchronized (alarmLock) {
             alarmListener = listener;
-            alarmsChanged();
+            notifyAlarmsChanged();
         }
     }
 
-    void alarmsChanged() {
+    void notifyAlarmsChanged() {
         synchronized (alarmLock) {
             alarmListener.accept(alarms());
         }
@@ -435,7 +436,7 @@ public final class KvStore {
 
     /** Returns whether a read has failed because a file of the store is corrupt. */
     public boolean isDamaged() {
-        return views.isOpen() && readView(view -> view.database().isDamaged());
+        return views.isOpen() && readView(view -> view.database().isCorrupt());
     }
 
     /**
@@ -450,16 +451,16 @@ public final class KvStore {
 
     /** Ends the {@linkplain #isUnverified unverified} state if a majority of the voters has reported this store's hash. */
     public void verify(StoreHashRequest own) {
-        var unused = readView(view -> ComparisonExecutor.confirms(view.table(StoreComparison.class), own)
+        var unused = readView(view -> ComparisonExecutor.isConfirmedByMajority(view.table(StoreComparison.class), own)
                 && SnapshotManifest.markVerified(view.database().directory(), own.getIndex()));
     }
 
-    void freeze(long index) {
+    void captureForComparison(long index) {
         comparisonListener.asked(new FrozenStore(views.acquire(), index));
     }
 
-    void storeFound(StoreHashRequest wrong) {
-        comparisonListener.found(wrong);
+    void notifyHashMismatch(StoreHashRequest mismatch) {
+        comparisonListener.found(mismatch);
     }
 
     /**
@@ -479,8 +480,8 @@ public final class KvStore {
         memberListener = listener;
     }
 
-    void memberPublished(PublishMemberRequest said) {
-        memberListener.accept(said);
+    void notifyMemberPublished(PublishMemberRequest request) {
+        memberListener.accept(request);
     }
 
     /**
@@ -505,7 +506,7 @@ public final class KvStore {
         featureLevelListener = listener;
     }
 
-    void featureLevelReached(int level) {
+    void advanceFeatureLevel(int level) {
         if (level > featureLevel) {
             featureLevelListener.accept(level);
             featureLevel = level;
@@ -538,7 +539,7 @@ public final class KvStore {
         return read(keys -> keys.get(key.toByteArray(), 0, true, found) ? (long) key.size() + found.valueLength() : 0L);
     }
 
-    void restored(Accounts otherAccounts, Limits otherLimits) {
+    void onSnapshotRestored(Accounts otherAccounts, Limits otherLimits) {
         accounts = otherAccounts;
         limits = otherLimits;
     }
@@ -593,7 +594,7 @@ public final class KvStore {
         leaseListener = listener;
     }
 
-    void leasesChanged(List<LeaseChange> changes) {
+    void notifyLeasesChanged(List<LeaseChange> changes) {
         leaseListener.accept(changes);
     }
 
@@ -602,7 +603,7 @@ public final class KvStore {
      * {@code revision} made unreadable have been deleted.
      */
     public CompletableFuture<Void> compacted(long revision) {
-        return compactor.get().compacted(revision);
+        return compactor.get().whenCompacted(revision);
     }
 
     /** Aborts the backups and streamed ranges that prevent the space of compacted versions from being freed. */
@@ -612,7 +613,7 @@ public final class KvStore {
 
     /** Reclaims the disk space of deleted data in the background (defragmentation), if the gain is worth the work. */
     public void giveRoomBack() {
-        compactor.get().giveRoomBack();
+        compactor.get().defragment();
     }
 
     /**
@@ -635,7 +636,7 @@ public final class KvStore {
      * @return the last revision that was measured
      */
     public long measureHistory(long after, BiConsumer<Long, Long> sizes) {
-        return readView(view -> EndedVersions.measure(view, after, sizes));
+        return readView(view -> ObsoleteVersions.measure(view, after, sizes));
     }
 
     /** Returns the index of the last log entry whose effect would survive a crash without a replay of the log. */
@@ -658,17 +659,17 @@ public final class KvStore {
 
     /** Returns an estimate of the size in bytes that would remain after all obsolete data is removed. */
     public long dbSizeInUseBytes() {
-        return Math.max(0, readView(View::liveBytes) - compactor.get().leavingBytes());
+        return Math.max(0, readView(View::liveBytes) - compactor.get().pendingReclaimBytes());
     }
 
-    private <T> T read(Function<KeySpace, T> reading) {
-        return readView(view -> reading.apply(new ViewReader(view)));
+    private <T> T read(Function<KeySpace, T> reader) {
+        return readView(view -> reader.apply(new ViewReader(view)));
     }
 
-    private <T> T readView(Function<View, T> reading) {
+    private <T> T readView(Function<View, T> reader) {
         View view = views.acquire();
         try {
-            return reading.apply(view);
+            return reader.apply(view);
         } finally {
             view.release();
         }

@@ -3,8 +3,8 @@ package io.fairlead.kv;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltFile;
-import io.fairlead.kv.bolt.DamagedFileException;
-import io.fairlead.kv.wal.LoggedEntry;
+import io.fairlead.kv.bolt.CorruptFileException;
+import io.fairlead.kv.wal.EtcdLogEntry;
 import io.fairlead.kv.wal.WriteAheadLog;
 import java.io.Closeable;
 import java.io.IOException;
@@ -19,9 +19,9 @@ import java.util.List;
  *
  * @param path the location, for error messages
  * @param database the bbolt database
- * @param rest the log entries that the database does not include yet
+ * @param unappliedEntries the log entries that the database does not include yet
  */
-record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) implements Closeable {
+record RestoreSource(Path path, BoltFile database, List<EtcdLogEntry> unappliedEntries) implements Closeable {
     private static final Path DATABASE = Path.of("member", "snap", "db");
     private static final Path LOG = Path.of("member", "wal");
     private static final int REVISION_BYTES = 17;
@@ -44,22 +44,23 @@ record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) imple
         BoltFile database = BoltFile.open(file);
         boolean isOpen = false;
         try {
-            List<LoggedEntry> rest = List.of();
+            List<EtcdLogEntry> unappliedEntries = List.of();
             if (isDirectory) {
-                rest = WriteAheadLog.readBehind(number(database, "consistent_index", 0), path.resolve(LOG));
+                unappliedEntries = WriteAheadLog.readEntriesAfter(
+                        readMetaLong(database, "consistent_index", 0), path.resolve(LOG));
             } else if (!database.checkDigest() && needsDigest) {
-                throw new DamagedFileException(
+                throw new CorruptFileException(
                         file,
                         "it does not end with the SHA-256 checksum of a snapshot; to restore a copied database"
                                 + " file, use --skip-hash-check");
             }
-            long level = number(database, EtcdBuckets.FEATURE_LEVEL, 0);
+            long level = readMetaLong(database, EtcdBuckets.FEATURE_LEVEL, 0);
             if (level > FeatureLevel.SUPPORTED) {
                 throw new IOException(path + " has feature level " + level + ", but this release supports only level "
                         + FeatureLevel.SUPPORTED + ": use the release that wrote the backup, or a newer one");
             }
             isOpen = true;
-            return new RestoreSource(path, database, rest);
+            return new RestoreSource(path, database, unappliedEntries);
         } finally {
             if (!isOpen) {
                 database.close();
@@ -69,23 +70,23 @@ record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) imple
 
     /** The oldest revision that can be read; -1 if nothing was compacted. */
     long compactedRevision() throws IOException {
-        return number(database, "scheduledCompactRev", -1);
+        return readMetaLong(database, "scheduledCompactRev", -1);
     }
 
     /** The newest revision in the database. */
     long newestRevision() throws IOException {
         long[] newest = {Math.max(1, compactedRevision())};
         database.read("key", (revision, keyValue) -> {
-            newest[0] = Math.max(newest[0], main(path, revision));
+            newest[0] = Math.max(newest[0], mainRevision(path, revision));
             return true;
         });
         return newest[0];
     }
 
     /** Returns the main revision from a record key of etcd's {@code key} bucket. */
-    static long main(Path path, byte[] revision) throws IOException {
+    static long mainRevision(Path path, byte[] revision) throws IOException {
         if (revision.length < REVISION_BYTES) {
-            throw new DamagedFileException(
+            throw new CorruptFileException(
                     path, "a revision key is too short: " + revision.length + " bytes; use another backup");
         }
         return ByteBuffer.wrap(revision).getLong();
@@ -96,7 +97,7 @@ record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) imple
         return revision.length > REVISION_BYTES;
     }
 
-    private static long number(BoltFile database, String name, long ifAbsent) throws IOException {
+    private static long readMetaLong(BoltFile database, String name, long ifAbsent) throws IOException {
         long[] number = {ifAbsent};
         database.read("meta", (key, value) -> {
             if (isNamed(key, name) && value.length >= Long.BYTES) {

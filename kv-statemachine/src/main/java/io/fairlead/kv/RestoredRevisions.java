@@ -15,7 +15,7 @@ public final class RestoredRevisions {
 
     private RestoredRevisions() {}
 
-    static long next(long revision, long clockMillis) {
+    static long nextRevisionAfterRestore(long revision, long clockMillis) {
         long byClock = clockMillis * PER_MILLI;
         return byClock > revision ? byClock : revision + SKIPPED_IF_CLOCK_IS_BEHIND;
     }

@@ -45,8 +45,8 @@ public final class RetainedDatabase implements AutoCloseable {
             throw new IllegalStateException("the database was replaced by a snapshot: " + db.directory());
         }
         db.retain();
-        db.resumeRewriting();
-        return KvStateMachine.on(db, options);
+        db.resumeCompactions();
+        return KvStateMachine.fromDatabase(db, options);
     }
 
     @Override

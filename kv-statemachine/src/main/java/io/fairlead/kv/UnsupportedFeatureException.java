@@ -7,8 +7,8 @@ package io.fairlead.kv;
 public final class UnsupportedFeatureException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    UnsupportedFeatureException(String what) {
-        super(what + " is not supported by this release, which supports feature level " + FeatureLevel.SUPPORTED
+    UnsupportedFeatureException(String feature) {
+        super(feature + " is not supported by this release, which supports feature level " + FeatureLevel.SUPPORTED
                 + "; the data is intact, upgrade this member and start it again");
     }
 }

@@ -260,7 +260,7 @@ class ApplyDeterminismTest {
             long restoredRevision = store.restoredRevision();
             try (WatchStream stream = machine.watches().open(this)) {
                 stream.create(new WatchSpec(KeyRange.all(), 0, true, true, true, 0, false));
-                time.pass(Duration.ZERO);
+                time.advance(Duration.ZERO);
                 action.run();
             }
             if (store.restoredRevision() != restoredRevision) {
@@ -281,7 +281,7 @@ class ApplyDeterminismTest {
                 results.add(result);
                 output.results.add("index " + index + ": " + result + ", body hash " + Arrays.hashCode(result.body()));
             });
-            time.pass(Duration.ZERO);
+            time.advance(Duration.ZERO);
             return results;
         }
 

@@ -36,7 +36,7 @@ class ArchitectureTest {
     private static final String WIRE = "io.fairlead.kv.wire..";
 
     /** The shared types and libraries that the internal packages may use. */
-    private static final DescribedPredicate<JavaClass> WORDS = belongToAnyOf(
+    private static final DescribedPredicate<JavaClass> SHARED_TYPES = belongToAnyOf(
                     KeyRange.class,
                     Feature.class,
                     FeatureLevel.class,
@@ -52,7 +52,7 @@ class ArchitectureTest {
             .or(resideInAnyPackage(PROTO, WIRE, "java..", "org.jspecify..", "org.slf4j..", "com.google.protobuf.."));
 
     @ArchTest
-    static final ArchRule only_what_stores_records_knows_rocksdb = noClasses()
+    static final ArchRule only_storage_packages_use_rocksdb = noClasses()
             .that()
             .resideOutsideOfPackages(ROCKS, MVCC, TABLE)
             .should()
@@ -60,111 +60,113 @@ class ArchitectureTest {
             .resideInAPackage("org.rocksdb..");
 
     @ArchTest
-    static final ArchRule the_database_knows_nothing_of_what_it_stores = classes()
+    static final ArchRule rocks_package_does_not_depend_on_higher_layers = classes()
             .that()
             .resideInAPackage(ROCKS)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(ROCKS, "org.rocksdb..")));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(ROCKS, "org.rocksdb..")));
 
     @ArchTest
-    static final ArchRule versions_of_keys_know_no_table_and_no_command = classes()
+    static final ArchRule mvcc_does_not_depend_on_tables_or_commands = classes()
             .that()
             .resideInAPackage(MVCC)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(MVCC, ROCKS, "org.rocksdb..")));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(MVCC, ROCKS, "org.rocksdb..")));
 
     @ArchTest
-    static final ArchRule tables_know_no_command = classes()
+    static final ArchRule tables_do_not_depend_on_commands = classes()
             .that()
             .resideInAPackage(TABLE)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(TABLE, AUTH, LIMIT, MVCC, ROCKS, "org.rocksdb..")));
+            .onlyDependOnClassesThat(
+                    SHARED_TYPES.or(resideInAnyPackage(TABLE, AUTH, LIMIT, MVCC, ROCKS, "org.rocksdb..")));
 
     @ArchTest
-    static final ArchRule requests_are_checked_without_the_store = classes()
+    static final ArchRule request_validation_does_not_depend_on_the_store = classes()
             .that()
             .resideInAPackage(REQUEST)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(REQUEST)));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(REQUEST)));
 
     @ArchTest
-    static final ArchRule rights_are_judged_without_the_store = classes()
+    static final ArchRule authorization_does_not_depend_on_the_store = classes()
             .that()
             .resideInAPackage(AUTH)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(AUTH)));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(AUTH)));
 
     @ArchTest
-    static final ArchRule the_rules_of_the_tree_are_known_without_the_store = classes()
+    static final ArchRule znode_rules_do_not_depend_on_the_store = classes()
             .that()
             .resideInAPackage(TREE)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(TREE, AUTH)));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(TREE, AUTH)));
 
     @ArchTest
-    static final ArchRule limits_are_known_without_the_store = classes()
+    static final ArchRule limits_do_not_depend_on_the_store = classes()
             .that()
             .resideInAPackage(LIMIT)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(LIMIT)));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(LIMIT)));
 
     /** Ensures that the result of a command cannot depend on the leader, the clock or the watchers. */
     @ArchTest
-    static final ArchRule executors_know_keys_and_tables_alone = classes()
+    static final ArchRule executors_depend_only_on_storage_and_rules = classes()
             .that()
             .resideInAnyPackage(APPLY, TXN)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(APPLY, AUTH, LIMIT, TREE, TXN, TABLE, MVCC, ROCKS)));
+            .onlyDependOnClassesThat(
+                    SHARED_TYPES.or(resideInAnyPackage(APPLY, AUTH, LIMIT, TREE, TXN, TABLE, MVCC, ROCKS)));
 
     @ArchTest
-    static final ArchRule watchers_know_views_and_changes_alone = classes()
+    static final ArchRule watchers_access_the_store_only_through_mvcc = classes()
             .that()
             .resideInAPackage(WATCH)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(WATCH, MVCC, "io.fairlead.raft.spi..")));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(WATCH, MVCC, "io.fairlead.raft.spi..")));
 
     /** The bolt package implements only the bbolt file format, and does not interpret the stored data. */
     @ArchTest
-    static final ArchRule files_of_bbolt_know_nothing_of_what_is_in_them = classes()
+    static final ArchRule bolt_package_is_self_contained = classes()
             .that()
             .resideInAPackage(BOLT)
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(BOLT, "java..", "org.jspecify.."));
 
     @ArchTest
-    static final ArchRule the_log_of_an_etcd_is_read_without_the_store = classes()
+    static final ArchRule etcd_wal_reader_does_not_depend_on_the_store = classes()
             .that()
             .resideInAPackage(WAL)
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(WAL, WIRE, "java..", "org.jspecify.."));
 
     @ArchTest
-    static final ArchRule backups_know_views_and_tables_alone = classes()
+    static final ArchRule backups_depend_only_on_bolt_mvcc_and_tables = classes()
             .that()
             .resideInAPackage(BACKUP)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(BACKUP, BOLT, MVCC, TABLE)));
+            .onlyDependOnClassesThat(SHARED_TYPES.or(resideInAnyPackage(BACKUP, BOLT, MVCC, TABLE)));
 
     /** The lease and space packages use only public interfaces, so they could be moved to a separate module. */
     @ArchTest
-    static final ArchRule what_looks_after_the_store_stands_on_the_public_interfaces = classes()
+    static final ArchRule lease_and_space_packages_use_only_public_interfaces = classes()
             .that()
             .resideInAnyPackage(LEASE, SPACE)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(
-                            belongToAnyOf(KvStore.class, KvCommand.class, KvCommand.Kind.class, KvCommand.Origin.class))
+            .onlyDependOnClassesThat(SHARED_TYPES
+                    .or(belongToAnyOf(KvStore.class, KvCommand.class, KvCommand.Kind.class, KvCommand.Origin.class))
                     .or(resideInAnyPackage(LEASE, SPACE, "io.fairlead.raft..")));
 
     @ArchTest
-    static final ArchRule rooms_have_no_cycles = slices().matching(
+    static final ArchRule packages_have_no_dependency_cycles = slices().matching(
                     "io.fairlead.kv.(apply|auth|backup|bolt|lease|limit|mvcc|rocks|space|table|tree|txn|wal|watch|wire)..")
             .should()
             .beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule nobody_inside_knows_the_state_machine = noClasses()
+    static final ArchRule internal_packages_do_not_depend_on_the_state_machine = noClasses()
             .that()
             .resideOutsideOfPackage(ROOT)
             .should()
-            .dependOnClassesThat(belongToAnyOf(KvStateMachine.class, CommandDispatch.class));
+            .dependOnClassesThat(belongToAnyOf(KvStateMachine.class, CommandDispatcher.class));
 }

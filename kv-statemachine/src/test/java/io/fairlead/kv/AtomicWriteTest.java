@@ -26,7 +26,7 @@ class AtomicWriteTest {
     @BeforeEach
     void open(@TempDir Path directory) {
         store = new TestStore(directory);
-        store.apply(Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raise(FeatureLevel.ATOMIC_WRITES));
+        store.apply(Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(FeatureLevel.ATOMIC_WRITES));
     }
 
     @AfterEach
@@ -34,7 +34,7 @@ class AtomicWriteTest {
         store.close();
     }
 
-    private static AtomicWriteRequest.Builder ifUnchanged(String key, long revision) {
+    private static AtomicWriteRequest.Builder writeIfUnchanged(String key, long revision) {
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
         write.getTxnBuilder()
                 .addCompareBuilder()
@@ -45,7 +45,7 @@ class AtomicWriteTest {
     }
 
     private static AtomicWriteRequest.Builder putWithNewLease(String key, long revision, long lease) {
-        AtomicWriteRequest.Builder write = ifUnchanged(key, revision);
+        AtomicWriteRequest.Builder write = writeIfUnchanged(key, revision);
         write.addGrantsBuilder().setID(lease).setTTL(30);
         write.getTxnBuilder()
                 .addSuccessBuilder()
@@ -56,8 +56,8 @@ class AtomicWriteTest {
         return write;
     }
 
-    private static AtomicWriteRequest.Builder removal(String key, long revision, long lease) {
-        AtomicWriteRequest.Builder write = ifUnchanged(key, revision).addRevokes(lease);
+    private static AtomicWriteRequest.Builder removalRequest(String key, long revision, long lease) {
+        AtomicWriteRequest.Builder write = writeIfUnchanged(key, revision).addRevokes(lease);
         write.addRemovalsBuilder().setKey(bytes(key)).setLastValue(bytes("last"));
         return write;
     }
@@ -66,16 +66,16 @@ class AtomicWriteTest {
         return store.apply(Kind.ATOMIC_WRITE, write.build());
     }
 
-    private boolean succeeds(AtomicWriteRequest.Builder write) {
+    private boolean tryApply(AtomicWriteRequest.Builder write) {
         return apply(write).toMessage(TestStore.HEADER, TxnResponse.parser()).getSucceeded();
     }
 
     @Test
-    void a_failed_compare_grants_removes_and_revokes_nothing() {
-        assertThat(succeeds(putWithNewLease("a", 0, 1))).isTrue();
+    void failed_comparison_changes_no_keys_or_leases() {
+        assertThat(tryApply(putWithNewLease("a", 0, 1))).isTrue();
 
-        assertThat(succeeds(putWithNewLease("a", 0, 2))).isFalse();
-        assertThat(succeeds(removal("a", 99, 1))).isFalse();
+        assertThat(tryApply(putWithNewLease("a", 0, 2))).isFalse();
+        assertThat(tryApply(removalRequest("a", 99, 1))).isFalse();
 
         assertThat(store.get("a").getKvs(0).getLease()).isEqualTo(1);
         assertThat(store.store().lease(1)).isPresent();
@@ -83,7 +83,7 @@ class AtomicWriteTest {
     }
 
     @Test
-    void a_rejected_transaction_leaves_no_lease() {
+    void rejected_transaction_leaves_no_lease() {
         AtomicWriteRequest.Builder write = putWithNewLease("a", 0, 1);
         write.getTxnBuilder()
                 .addSuccessBuilder()
@@ -97,13 +97,13 @@ class AtomicWriteTest {
     }
 
     @Test
-    void a_write_decided_in_another_term_is_rejected() {
+    void write_decided_in_another_term_is_rejected() {
         assertThat(apply(putWithNewLease("a", 0, 1).setTerm(2)).error()).isEqualTo(KvError.LEADER_CHANGED);
-        assertThat(succeeds(putWithNewLease("a", 0, 1).setTerm(1))).isTrue();
+        assertThat(tryApply(putWithNewLease("a", 0, 1).setTerm(1))).isTrue();
     }
 
     @Test
-    void a_tree_write_decided_in_another_term_is_rejected() {
+    void znode_write_from_another_term_is_rejected() {
         assertThat(store.apply(Kind.TREE, TreeRequest.newBuilder().setTerm(2).build())
                         .error())
                 .isEqualTo(KvError.LEADER_CHANGED);
@@ -113,7 +113,7 @@ class AtomicWriteTest {
     }
 
     @Test
-    void a_key_that_moves_to_a_new_lease_survives_the_revocation_of_the_old_one() {
+    void key_that_moves_to_a_new_lease_survives_the_revocation_of_the_old_one() {
         store.applyAll(List.of(
                 store.command(Kind.ATOMIC_WRITE, putWithNewLease("a", 0, 1).build()),
                 store.command(
@@ -132,12 +132,12 @@ class AtomicWriteTest {
     }
 
     @Test
-    void a_key_cannot_be_attached_to_a_lease_that_the_write_revokes() {
+    void key_cannot_be_attached_to_a_lease_that_the_write_revokes() {
         assertThat(apply(putWithNewLease("a", 0, 1).addRevokes(1)).error()).isEqualTo(KvError.MALFORMED_COMMAND);
     }
 
     @Test
-    void a_full_store_accepts_removals_and_writes_that_ignore_the_quota() {
+    void full_store_accepts_removals_and_writes_that_ignore_the_quota() {
         long revision = apply(putWithNewLease("a", 0, 1)).revision();
         store.apply(
                 Kind.ALARM,
@@ -147,7 +147,7 @@ class AtomicWriteTest {
                         .build());
 
         assertThat(apply(putWithNewLease("b", 0, 2)).error()).isEqualTo(KvError.NO_SPACE);
-        long removed = apply(removal("a", revision, 1)).revision();
+        long removed = apply(removalRequest("a", revision, 1)).revision();
 
         assertThat(store.get("a").getCount()).isZero();
         assertThat(store.store().lease(1)).isEmpty();
@@ -155,6 +155,6 @@ class AtomicWriteTest {
                         .getKvs(0)
                         .getValue())
                 .isEqualTo(bytes("last"));
-        assertThat(succeeds(putWithNewLease("b", 0, 2).setIgnoresQuota(true))).isTrue();
+        assertThat(tryApply(putWithNewLease("b", 0, 2).setIgnoresQuota(true))).isTrue();
     }
 }

@@ -65,7 +65,7 @@ class AuthTest {
         store.close();
     }
 
-    private @Nullable KvError change(ChangeAuthRequest.Builder change) {
+    private @Nullable KvError applyAuthChange(ChangeAuthRequest.Builder change) {
         return errorOf(store.apply(KvCommand.Kind.AUTH, change.build()));
     }
 
@@ -74,39 +74,39 @@ class AuthTest {
     }
 
     private @Nullable KvError addUser(String name) {
-        return change(ChangeAuthRequest.newBuilder()
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setAddUser(AuthUserAddRequest.newBuilder().setName(name).setHashedPassword(HASH)));
     }
 
     private @Nullable KvError deleteUser(String name) {
-        return change(ChangeAuthRequest.newBuilder()
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setDeleteUser(AuthUserDeleteRequest.newBuilder().setName(name)));
     }
 
     private @Nullable KvError addRole(String name) {
-        return change(ChangeAuthRequest.newBuilder()
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setAddRole(AuthRoleAddRequest.newBuilder().setName(name)));
     }
 
     private @Nullable KvError deleteRole(String name) {
-        return change(ChangeAuthRequest.newBuilder()
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setDeleteRole(AuthRoleDeleteRequest.newBuilder().setRole(name)));
     }
 
     private @Nullable KvError grantRole(String user, String role) {
-        return change(ChangeAuthRequest.newBuilder()
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setGrantRole(
                         AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role)));
     }
 
     private @Nullable KvError revokeRole(String user, String role) {
-        return change(ChangeAuthRequest.newBuilder()
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setRevokeRole(
                         AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role)));
     }
 
-    private @Nullable KvError grant(String role, Permission.Type type, String key, String end) {
-        return change(ChangeAuthRequest.newBuilder()
+    private @Nullable KvError grantPermission(String role, Permission.Type type, String key, String end) {
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                         .setName(role)
                         .setPerm(Permission.newBuilder()
@@ -115,40 +115,40 @@ class AuthTest {
                                 .setRangeEnd(bytes(end)))));
     }
 
-    private @Nullable KvError revoke(String role, String key, String end) {
-        return change(ChangeAuthRequest.newBuilder()
+    private @Nullable KvError revokePermission(String role, String key, String end) {
+        return applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
                         .setRole(role)
                         .setKey(bytes(key))
                         .setRangeEnd(bytes(end))));
     }
 
-    private @Nullable KvError enable() {
-        return change(
+    private @Nullable KvError enableAuth() {
+        return applyAuthChange(
                 ChangeAuthRequest.newBuilder().setEnable(EnableAuth.newBuilder().setTokenKey(bytes("secret"))));
     }
 
-    private @Nullable KvError disable() {
-        return change(ChangeAuthRequest.newBuilder().setDisable(AuthDisableRequest.getDefaultInstance()));
+    private @Nullable KvError disableAuth() {
+        return applyAuthChange(ChangeAuthRequest.newBuilder().setDisable(AuthDisableRequest.getDefaultInstance()));
     }
 
-    private void enableWithRoot() {
+    private void enableAuthWithRootUser() {
         addUser("root");
         grantRole("root", "root");
-        assertThat(enable()).isNull();
+        assertThat(enableAuth()).isNull();
     }
 
     /** Applies a command as the given user, with the current auth revision. Returns the error, or null on success. */
-    private @Nullable KvError as(String user, KvCommand.Kind kind, MessageLite request) {
-        Command own = store.command(kind, request);
+    private @Nullable KvError applyAsUser(String user, KvCommand.Kind kind, MessageLite request) {
+        Command command = store.command(kind, request);
         long revision = store.store().accounts().state().getRevision();
         KvCommand.Origin origin = new KvCommand.Origin(0, 0, user, revision);
         return errorOf(store.machine()
-                .apply(new Command(own.index(), own.term(), KvCommand.encode(kind, origin, request), true)));
+                .apply(new Command(command.index(), command.term(), KvCommand.encode(kind, origin, request), true)));
     }
 
-    private @Nullable KvError putAs(String user, String key) {
-        return as(user, KvCommand.Kind.PUT, put(key).build());
+    private @Nullable KvError putAsUser(String user, String key) {
+        return applyAsUser(user, KvCommand.Kind.PUT, put(key).build());
     }
 
     private static PutRequest.Builder put(String key) {
@@ -162,20 +162,20 @@ class AuthTest {
                 .build();
     }
 
-    private Optional<KvError> refusalToRead(String user, String key, String end) {
+    private Optional<KvError> checkReadPermission(String user, String key, String end) {
         return store.store().refusal(user, Need.of(range(key, end)));
     }
 
     @Nested
-    class Managing {
+    class Management {
         @Test
-        void is_enabled_only_when_somebody_can_undo_it() {
-            assertThat(enable()).isEqualTo(KvError.ROOT_USER_MISSING);
+        void authentication_requires_a_root_user_with_the_root_role() {
+            assertThat(enableAuth()).isEqualTo(KvError.ROOT_USER_MISSING);
             addUser("root");
-            assertThat(enable()).isEqualTo(KvError.ROOT_ROLE_MISSING);
+            assertThat(enableAuth()).isEqualTo(KvError.ROOT_ROLE_MISSING);
             grantRole("root", "root");
-            assertThat(enable()).isNull();
-            assertThat(enable()).isNull();
+            assertThat(enableAuth()).isNull();
+            assertThat(enableAuth()).isNull();
 
             assertThat(deleteUser("root")).isEqualTo(KvError.INVALID_AUTH_MANAGEMENT);
             assertThat(revokeRole("root", "root")).isEqualTo(KvError.INVALID_AUTH_MANAGEMENT);
@@ -183,7 +183,7 @@ class AuthTest {
         }
 
         @Test
-        void names_are_given_once() {
+        void empty_duplicate_and_overlong_names_are_rejected() {
             assertThat(addUser("")).isEqualTo(KvError.USER_EMPTY);
             assertThat(addRole("")).isEqualTo(KvError.ROLE_EMPTY);
             assertThat(addUser("ann")).isNull();
@@ -194,33 +194,36 @@ class AuthTest {
         }
 
         @Test
-        void what_does_not_exist_is_named() {
+        void missing_user_role_or_permission_returns_a_specific_error() {
             addUser("ann");
             addRole("reader");
 
             assertThat(grantRole("bob", "reader")).isEqualTo(KvError.USER_NOT_FOUND);
             assertThat(grantRole("ann", "writer")).isEqualTo(KvError.ROLE_NOT_FOUND);
             assertThat(revokeRole("ann", "reader")).isEqualTo(KvError.ROLE_NOT_GRANTED);
-            assertThat(revoke("reader", "a", "")).isEqualTo(KvError.PERMISSION_NOT_GRANTED);
+            assertThat(revokePermission("reader", "a", "")).isEqualTo(KvError.PERMISSION_NOT_GRANTED);
             assertThat(deleteUser("bob")).isEqualTo(KvError.USER_NOT_FOUND);
             assertThat(deleteRole("writer")).isEqualTo(KvError.ROLE_NOT_FOUND);
         }
 
         @Test
-        void a_permission_for_no_key_is_refused() {
+        void permission_for_an_empty_key_range_is_rejected() {
             addRole("reader");
 
-            assertThat(grant("reader", Permission.Type.READ, "", "z")).isEqualTo(KvError.INVALID_AUTH_MANAGEMENT);
-            assertThat(grant("reader", Permission.Type.READ, "b", "a")).isEqualTo(KvError.INVALID_AUTH_MANAGEMENT);
-            assertThat(grant("reader", Permission.Type.READ, "b", "\0")).isNull();
+            assertThat(grantPermission("reader", Permission.Type.READ, "", "z"))
+                    .isEqualTo(KvError.INVALID_AUTH_MANAGEMENT);
+            assertThat(grantPermission("reader", Permission.Type.READ, "b", "a"))
+                    .isEqualTo(KvError.INVALID_AUTH_MANAGEMENT);
+            assertThat(grantPermission("reader", Permission.Type.READ, "b", "\0"))
+                    .isNull();
         }
 
         @Test
-        void a_permission_given_again_changes_its_type_alone() {
+        void granting_the_same_range_again_replaces_the_permission_type() {
             addRole("reader");
-            grant("reader", Permission.Type.READ, "b", "c");
-            grant("reader", Permission.Type.READ, "a", "");
-            grant("reader", Permission.Type.READWRITE, "b", "c");
+            grantPermission("reader", Permission.Type.READ, "b", "c");
+            grantPermission("reader", Permission.Type.READ, "a", "");
+            grantPermission("reader", Permission.Type.READWRITE, "b", "c");
 
             assertThat(Objects.requireNonNull(store.store().accounts().role("reader"))
                             .getKeyPermissionList())
@@ -229,7 +232,7 @@ class AuthTest {
         }
 
         @Test
-        void a_role_that_is_deleted_is_taken_from_its_users() {
+        void deleted_role_is_revoked_from_its_users() {
             addUser("ann");
             addRole("reader");
             grantRole("ann", "reader");
@@ -242,27 +245,27 @@ class AuthTest {
 
         /** The auth revision must advance as in etcd, because clients compare the value that AuthStatus returns. */
         @Test
-        void every_change_but_enabling_is_a_new_revision() {
-            assertThat(revision()).isEqualTo(1);
-            enableWithRoot();
-            assertThat(revision()).isEqualTo(3);
+        void every_change_except_enabling_auth_increments_the_auth_revision() {
+            assertThat(authRevision()).isEqualTo(1);
+            enableAuthWithRootUser();
+            assertThat(authRevision()).isEqualTo(3);
             addUser("root");
-            assertThat(revision()).isEqualTo(3);
-            disable();
-            assertThat(revision()).isEqualTo(4);
+            assertThat(authRevision()).isEqualTo(3);
+            disableAuth();
+            assertThat(authRevision()).isEqualTo(4);
         }
 
-        private long revision() {
+        private long authRevision() {
             return store.store().accounts().state().getRevision();
         }
 
         @Test
-        void a_user_without_a_password_does_not_get_one() {
-            change(ChangeAuthRequest.newBuilder()
+        void password_change_has_no_effect_on_a_passwordless_user() {
+            applyAuthChange(ChangeAuthRequest.newBuilder()
                     .setAddUser(AuthUserAddRequest.newBuilder()
                             .setName("ann")
                             .setOptions(UserAddOptions.newBuilder().setNoPassword(true))));
-            change(ChangeAuthRequest.newBuilder()
+            applyAuthChange(ChangeAuthRequest.newBuilder()
                     .setChangePassword(AuthUserChangePasswordRequest.newBuilder()
                             .setName("ann")
                             .setHashedPassword(HASH)));
@@ -274,37 +277,38 @@ class AuthTest {
     }
 
     @Nested
-    class Executing {
+    class Authorization {
         @BeforeEach
-        void enableWithAnn() {
+        void enableAuthWithTestUsers() {
             addRole("a-to-m");
-            grant("a-to-m", Permission.Type.READWRITE, "a", "m");
+            grantPermission("a-to-m", Permission.Type.READWRITE, "a", "m");
             addRole("x-writer");
-            grant("x-writer", Permission.Type.WRITE, "x", "");
+            grantPermission("x-writer", Permission.Type.WRITE, "x", "");
             addUser("ann");
             grantRole("ann", "a-to-m");
             grantRole("ann", "x-writer");
             addUser("bob");
-            enableWithRoot();
+            enableAuthWithRootUser();
         }
 
         @Test
-        void only_keys_that_were_granted_are_written() {
-            assertThat(putAs("ann", "b")).isNull();
-            assertThat(putAs("ann", "m")).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(putAs("bob", "b")).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(putAs("nobody", "b")).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(putAs("", "b")).isEqualTo(KvError.USER_EMPTY);
-            assertThat(putAs("root", "m")).isNull();
+        void put_requires_write_permission_on_the_key() {
+            assertThat(putAsUser("ann", "b")).isNull();
+            assertThat(putAsUser("ann", "m")).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(putAsUser("bob", "b")).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(putAsUser("nobody", "b")).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(putAsUser("", "b")).isEqualTo(KvError.USER_EMPTY);
+            assertThat(putAsUser("root", "m")).isNull();
             assertThat(store.get("b").getKvs(0).getVersion()).isEqualTo(1);
         }
 
         @Test
-        void a_value_that_comes_back_is_read() {
-            assertThat(putAs("ann", "x")).isNull();
-            assertThat(as("ann", KvCommand.Kind.PUT, put("x").setPrevKv(true).build()))
+        void returning_the_previous_value_requires_read_permission() {
+            assertThat(putAsUser("ann", "x")).isNull();
+            assertThat(applyAsUser(
+                            "ann", KvCommand.Kind.PUT, put("x").setPrevKv(true).build()))
                     .isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(as(
+            assertThat(applyAsUser(
                             "ann",
                             KvCommand.Kind.DELETE_RANGE,
                             DeleteRangeRequest.newBuilder()
@@ -315,7 +319,7 @@ class AuthTest {
         }
 
         @Test
-        void a_transaction_needs_what_both_its_branches_and_conditions_need() {
+        void transaction_requires_permissions_for_its_comparisons_and_both_branches() {
             TxnRequest allowed = TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder().setKey(bytes("a")))
                     .addSuccess(RequestOp.newBuilder().setRequestPut(put("b")))
@@ -326,89 +330,94 @@ class AuthTest {
                                     .addFailure(RequestOp.newBuilder().setRequestRange(range("n", "")))))
                     .build();
 
-            assertThat(as("ann", KvCommand.Kind.TXN, allowed)).isNull();
-            assertThat(as(
+            assertThat(applyAsUser("ann", KvCommand.Kind.TXN, allowed)).isNull();
+            assertThat(applyAsUser(
                             "ann",
                             KvCommand.Kind.TXN,
                             allowed.toBuilder()
                                     .addCompare(Compare.newBuilder().setKey(bytes("x")))
                                     .build()))
                     .isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(as("ann", KvCommand.Kind.TXN, nested)).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(applyAsUser("ann", KvCommand.Kind.TXN, nested)).isEqualTo(KvError.PERMISSION_DENIED);
         }
 
         @Test
-        void a_lease_is_ended_by_those_alone_who_may_delete_its_keys() {
+        void revoking_a_lease_requires_write_permission_on_all_its_keys() {
             LeaseGrantRequest lease =
                     LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build();
             LeaseRevokeRequest end = LeaseRevokeRequest.newBuilder().setID(7).build();
-            assertThat(as("bob", KvCommand.Kind.LEASE_GRANT, lease)).isNull();
-            assertThat(as("ann", KvCommand.Kind.PUT, put("b").setLease(7).build()))
+            assertThat(applyAsUser("bob", KvCommand.Kind.LEASE_GRANT, lease)).isNull();
+            assertThat(applyAsUser(
+                            "ann", KvCommand.Kind.PUT, put("b").setLease(7).build()))
                     .isNull();
-            assertThat(as("bob", KvCommand.Kind.LEASE_REVOKE, end)).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(applyAsUser("bob", KvCommand.Kind.LEASE_REVOKE, end)).isEqualTo(KvError.PERMISSION_DENIED);
 
-            assertThat(as("root", KvCommand.Kind.PUT, put("n").setLease(7).build()))
+            assertThat(applyAsUser(
+                            "root", KvCommand.Kind.PUT, put("n").setLease(7).build()))
                     .isNull();
-            assertThat(as("ann", KvCommand.Kind.PUT, put("c").setLease(7).build()))
+            assertThat(applyAsUser(
+                            "ann", KvCommand.Kind.PUT, put("c").setLease(7).build()))
                     .as("attaching a key requires write permission on the other keys of the lease")
                     .isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(as("ann", KvCommand.Kind.LEASE_REVOKE, end)).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(as("root", KvCommand.Kind.LEASE_REVOKE, end)).isNull();
+            assertThat(applyAsUser("ann", KvCommand.Kind.LEASE_REVOKE, end)).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(applyAsUser("root", KvCommand.Kind.LEASE_REVOKE, end)).isNull();
         }
 
         @Test
-        void the_house_is_kept_by_root() {
+        void compaction_alarms_and_auth_changes_require_root() {
             CompactionRequest compaction =
                     CompactionRequest.newBuilder().setRevision(1).build();
             AlarmRequest alarm = AlarmRequest.newBuilder()
                     .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
                     .build();
 
-            assertThat(as("ann", KvCommand.Kind.COMPACTION, compaction)).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(as("ann", KvCommand.Kind.ALARM, alarm)).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(as("ann", KvCommand.Kind.AUTH, ChangeAuthRequest.getDefaultInstance()))
+            assertThat(applyAsUser("ann", KvCommand.Kind.COMPACTION, compaction))
                     .isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(as("root", KvCommand.Kind.COMPACTION, compaction)).isNull();
+            assertThat(applyAsUser("ann", KvCommand.Kind.ALARM, alarm)).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(applyAsUser("ann", KvCommand.Kind.AUTH, ChangeAuthRequest.getDefaultInstance()))
+                    .isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(applyAsUser("root", KvCommand.Kind.COMPACTION, compaction))
+                    .isNull();
         }
 
         @Test
-        void reading_goes_by_the_same_rights() {
-            assertThat(refusalToRead("ann", "a", "m")).isEmpty();
-            assertThat(refusalToRead("ann", "a", "n")).contains(KvError.PERMISSION_DENIED);
-            assertThat(refusalToRead("ann", "x", "")).contains(KvError.PERMISSION_DENIED);
-            assertThat(refusalToRead("", "a", "")).contains(KvError.USER_EMPTY);
-            assertThat(refusalToRead("root", "\0", "\0")).isEmpty();
+        void read_requires_read_permission_on_the_whole_range() {
+            assertThat(checkReadPermission("ann", "a", "m")).isEmpty();
+            assertThat(checkReadPermission("ann", "a", "n")).contains(KvError.PERMISSION_DENIED);
+            assertThat(checkReadPermission("ann", "x", "")).contains(KvError.PERMISSION_DENIED);
+            assertThat(checkReadPermission("", "a", "")).contains(KvError.USER_EMPTY);
+            assertThat(checkReadPermission("root", "\0", "\0")).isEmpty();
         }
 
         @Test
-        void a_right_that_is_taken_away_is_gone_at_once() {
-            assertThat(putAs("ann", "b")).isNull();
+        void revoking_a_role_takes_effect_immediately() {
+            assertThat(putAsUser("ann", "b")).isNull();
             revokeRole("ann", "a-to-m");
-            assertThat(putAs("ann", "b")).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(refusalToRead("ann", "a", "")).contains(KvError.PERMISSION_DENIED);
+            assertThat(putAsUser("ann", "b")).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(checkReadPermission("ann", "a", "")).contains(KvError.PERMISSION_DENIED);
         }
 
         @Test
-        void nobody_is_asked_once_it_is_disabled() {
-            disable();
+        void anonymous_requests_are_allowed_after_auth_is_disabled() {
+            disableAuth();
 
-            assertThat(putAs("", "b")).isNull();
-            assertThat(refusalToRead("", "a", "\0")).isEmpty();
+            assertThat(putAsUser("", "b")).isNull();
+            assertThat(checkReadPermission("", "a", "\0")).isEmpty();
         }
 
         /** Members propose commands for sessions, lease expiry and consistency checks without a user. */
         @Test
-        void the_server_itself_may_do_everything() {
+        void internal_commands_bypass_permission_checks() {
             assertThat(errorOf(store.apply(KvCommand.Kind.PUT, put("n").build())))
                     .isNull();
         }
     }
 
     @Nested
-    class Keeping {
+    class Persistence {
         /** The consistency check must detect a member whose users differ from those of the other members. */
         @Test
-        void counts_in_the_hash_by_which_stores_are_compared() {
+        void adding_a_user_changes_the_store_hash() {
             long before = store.store().hash();
             addUser("ann");
 
@@ -416,15 +425,15 @@ class AuthTest {
         }
 
         @Test
-        void stays_over_a_restart_and_comes_with_a_snapshot() throws IOException {
+        void users_and_roles_survive_restart_and_snapshot_restore() throws IOException {
             addRole("reader");
-            grant("reader", Permission.Type.READ, "a", "b");
+            grantPermission("reader", Permission.Type.READ, "a", "b");
             addUser("ann");
             grantRole("ann", "reader");
-            enableWithRoot();
+            enableAuthWithRootUser();
             store.reopen();
-            assertThat(refusalToRead("ann", "a", "b")).isEmpty();
-            assertThat(putAs("ann", "a")).isEqualTo(KvError.PERMISSION_DENIED);
+            assertThat(checkReadPermission("ann", "a", "b")).isEmpty();
+            assertThat(putAsUser("ann", "a")).isEqualTo(KvError.PERMISSION_DENIED);
 
             byte[] snapshot = store.snapshot();
             try (TestStore other = new TestStore(directory.resolve("other"))) {

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.KvCommand.Kind;
 import io.fairlead.kv.KvCommand.Origin;
-import io.fairlead.kv.backup.Blobs;
+import io.fairlead.kv.backup.ChunkedOutputStream;
 import io.fairlead.kv.proto.PutRequest;
-import io.fairlead.kv.wire.InPlace;
 import io.fairlead.kv.wire.MalformedMessageException;
 import io.fairlead.kv.wire.ProtoReader;
 import io.fairlead.kv.wire.ProtoWriter;
+import io.fairlead.kv.wire.ZeroCopyParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -71,11 +71,11 @@ class BufferOffsetTest {
         reader.reset(array, OFFSET, PUT.getSerializedSize());
         ProtoWriter writer = new ProtoWriter(0);
         while (reader.next()) {
-            writer.bytes(reader.field(), array, reader.offset(), reader.length());
-            writer.int64(reader.field(), reader.int64());
+            writer.writeBytes(reader.field(), array, reader.offset(), reader.length());
+            writer.writeInt64(reader.field(), reader.int64());
         }
         assertThat(writer.finish()).isEqualTo(PUT.toByteArray());
-        assertThat(InPlace.parse(
+        assertThat(ZeroCopyParser.parse(
                         PutRequest.parser(), UnsafeByteOperations.unsafeWrap(array, OFFSET, PUT.getSerializedSize())))
                 .isEqualTo(PUT);
     }
@@ -100,11 +100,11 @@ class BufferOffsetTest {
 
     @Test
     void backup_chunks_contain_only_the_written_slices() {
-        Blobs chunks = new Blobs(3);
+        ChunkedOutputStream chunks = new ChunkedOutputStream(3);
         chunks.write(withPadding(new byte[] {1, 2}), OFFSET, 2);
         chunks.write(withPadding(new byte[] {3, 4, 5, 6, 7}), OFFSET, 5);
         chunks.close();
-        assertThat(chunks.take()).containsExactly(new byte[] {1, 2, 3}, new byte[] {4, 5, 6}, new byte[] {7});
+        assertThat(chunks.takeChunks()).containsExactly(new byte[] {1, 2, 3}, new byte[] {4, 5, 6}, new byte[] {7});
     }
 
     @Test

@@ -36,14 +36,14 @@ class ChangesTest {
         store.close();
     }
 
-    private List<String> changes(KeyRange range, long from) {
-        List<String> shown = new ArrayList<>();
-        KvResult result = store.store().changes(range, from, true, event -> shown.add(text(event)));
-        shown.add(result.isError() ? result.error().name() : "at " + result.revision());
-        return shown;
+    private List<String> readChanges(KeyRange range, long from) {
+        List<String> descriptions = new ArrayList<>();
+        KvResult result = store.store().changes(range, from, true, event -> descriptions.add(describeEvent(event)));
+        descriptions.add(result.isError() ? result.error().name() : "at " + result.revision());
+        return descriptions;
     }
 
-    private static String text(Event event) {
+    private static String describeEvent(Event event) {
         String change = event.getKv().getModRevision() + " " + event.getType() + " "
                 + event.getKv().getKey().toStringUtf8() + "="
                 + event.getKv().getValue().toStringUtf8();
@@ -53,55 +53,55 @@ class ChangesTest {
     }
 
     @Test
-    void come_in_the_order_of_revisions_and_within_a_transaction_in_its_order() {
+    void changes_are_ordered_by_revision_and_position_in_the_transaction() {
         store.put("b", "1");
         store.txn(TxnRequest.newBuilder().addSuccess(put("z", "2")).addSuccess(put("a", "3")));
         store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("c")));
 
-        assertThat(changes(KeyRange.all(), 2))
+        assertThat(readChanges(KeyRange.all(), 2))
                 .containsExactly(
                         "2 PUT b=1", "3 PUT z=2", "3 PUT a=3", "4 DELETE a= was 3", "4 DELETE b= was 1", "at 4");
     }
 
     @Test
-    void of_one_key_alone_leave_out_the_others() {
+    void changes_for_one_key_exclude_other_keys() {
         store.put("a", "1");
         store.put("ab", "2");
         store.put("a", "3");
 
-        assertThat(changes(KeyRange.of("a".getBytes(StandardCharsets.US_ASCII)), 1))
+        assertThat(readChanges(KeyRange.of("a".getBytes(StandardCharsets.US_ASCII)), 1))
                 .containsExactly("2 PUT a=1", "4 PUT a=3 was 1", "at 4");
     }
 
     @Test
-    void of_the_future_are_none_yet() {
+    void reading_from_a_future_revision_returns_no_changes() {
         store.put("a", "1");
 
-        assertThat(changes(KeyRange.all(), 7)).containsExactly("at 2");
+        assertThat(readChanges(KeyRange.all(), 7)).containsExactly("at 2");
     }
 
     @Test
-    void before_the_compacted_revision_are_gone_and_those_of_it_are_not() {
+    void changes_are_readable_from_the_compacted_revision_but_not_before_it() {
         store.put("a", "1");
         store.put("a", "2");
         store.put("a", "3");
         store.compact(3);
         store.store().compacted(3).join();
 
-        assertThat(changes(KeyRange.all(), 2)).containsExactly("COMPACTED");
-        assertThat(changes(KeyRange.all(), 3))
+        assertThat(readChanges(KeyRange.all(), 2)).containsExactly("COMPACTED");
+        assertThat(readChanges(KeyRange.all(), 3))
                 .as("the version that revision 3 replaced is unreadable, even if it is still on disk")
                 .containsExactly("3 PUT a=2", "4 PUT a=3 was 2", "at 4");
     }
 
     @Test
-    void that_are_compacted_away_later_are_the_same_until_then() {
+    void deletion_at_the_compacted_revision_is_still_reported() {
         store.put("a", "1");
         store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("a")));
         store.compact(3);
         store.store().compacted(3).join();
 
-        assertThat(changes(KeyRange.all(), 3)).containsExactly("3 DELETE a=", "at 3");
+        assertThat(readChanges(KeyRange.all(), 3)).containsExactly("3 DELETE a=", "at 3");
     }
 
     private static RequestOp put(String key, String value) {
@@ -111,7 +111,7 @@ class ChangesTest {
     }
 
     @Test
-    void what_a_compaction_deletes_gives_its_room_back() {
+    void compaction_frees_disk_space() {
         String value = "v".repeat(1 << 20);
         for (int i = 0; i < 40; i++) {
             store.put("large", value);

@@ -36,7 +36,7 @@ class CompactedRecordsTest {
     }
 
     /** Writes the revisions 2 to 8. */
-    private static void fill(TestStore store) {
+    private static void writeHistory(TestStore store) {
         store.put("a", "2");
         store.put("a", "3");
         store.put("b", "4");
@@ -79,7 +79,7 @@ class CompactedRecordsTest {
     void only_live_versions_and_the_changes_from_the_compacted_revision_remain(int batch) {
         KvOptions options = KvOptions.defaults().withCompaction(batch, Duration.ZERO);
         try (TestStore store = new TestStore(directory, options)) {
-            fill(store);
+            writeHistory(store);
             compact(store, 7);
         }
         assertThat(storedRevisions()).containsExactly(3L, 7L, 8L);
@@ -116,7 +116,7 @@ class CompactedRecordsTest {
     @Test
     void reclaiming_space_completes_with_and_without_deletions_and_keeps_the_keys() {
         try (TestStore store = new TestStore(directory)) {
-            fill(store);
+            writeHistory(store);
             assertThat(store.store().reclaimSpace()).succeedsWithin(TIMEOUT);
             assertThat(store.store().flushedIndex()).isEqualTo(store.index());
 
@@ -143,7 +143,7 @@ class CompactedRecordsTest {
     @Test
     void measured_history_is_attributed_to_the_revisions_that_made_it_obsolete() {
         try (TestStore store = new TestStore(directory)) {
-            fill(store);
+            writeHistory(store);
             Map<Long, Long> sizes = new TreeMap<>();
 
             assertThat(store.store().measureHistory(3, sizes::put)).isEqualTo(8);

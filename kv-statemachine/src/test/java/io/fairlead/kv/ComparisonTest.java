@@ -4,7 +4,7 @@ import static io.fairlead.kv.TestStore.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
-import io.fairlead.kv.comparison.ComparisonTimes;
+import io.fairlead.kv.comparison.ComparisonSchedule;
 import io.fairlead.kv.comparison.StoreComparer;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmRequest;
@@ -31,19 +31,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the consistency check that compares the store hashes of three members, in virtual time. */
 class ComparisonTest {
-    private static final ComparisonTimes HOURLY = new ComparisonTimes(Duration.ofHours(1), false, Duration.ZERO);
+    private static final ComparisonSchedule HOURLY = new ComparisonSchedule(Duration.ofHours(1), false, Duration.ZERO);
 
     @TempDir
     Path directory;
 
     private FakeCluster cluster;
-    private final List<Long> told = new ArrayList<>();
+    private final List<Long> notifiedMembers = new ArrayList<>();
     private final List<StoreComparer> comparers = new ArrayList<>();
 
     @BeforeEach
     void start() {
         cluster = new FakeCluster(directory);
-        cluster.members.forEach(this::compare);
+        cluster.members.forEach(this::startComparer);
         cluster.elect(1);
         put("a", "1");
     }
@@ -54,133 +54,139 @@ class ComparisonTest {
         cluster.close();
     }
 
-    private void compare(FakeCluster.Member member) {
+    private void startComparer(FakeCluster.Member member) {
         comparers.add(new StoreComparer(
-                member, member.machine.store(), member.process, cluster.time, HOURLY, () -> told.add(member.id)));
+                member,
+                member.machine.store(),
+                member.process,
+                cluster.time,
+                HOURLY,
+                () -> notifiedMembers.add(member.id)));
     }
 
     private KvResult put(String key, String value) {
-        return cluster.get(cluster.member(2)
-                .propose(KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, putOf(key, value))));
+        return cluster.awaitResult(cluster.member(2)
+                .propose(KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, putRequest(key, value))));
     }
 
-    private static PutRequest putOf(String key, String value) {
+    private static PutRequest putRequest(String key, String value) {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
     }
 
     /** Makes a member diverge by applying a different command at the next log index than the other members will. */
-    private void goWrong(int member, String value) {
+    private void applyDivergentPut(int member, String value) {
         cluster.member(member)
                 .machine
                 .apply(new Command(
                         cluster.log.size() + 1,
                         1,
-                        KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, putOf("b", value)),
+                        KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, putRequest("b", value)),
                         false));
     }
 
-    private List<Long> differing(int member) {
+    private List<Long> differingMembers(int member) {
         return cluster.member(member).machine.store().differingMembers();
     }
 
     @Test
-    void nobody_is_told_anything_while_all_are_equal() {
-        cluster.pass(Duration.ofHours(5));
+    void equal_stores_report_no_inconsistency() {
+        cluster.advanceTime(Duration.ofHours(5));
 
-        assertThat(told).isEmpty();
-        assertThat(differing(1)).isEmpty();
+        assertThat(notifiedMembers).isEmpty();
+        assertThat(differingMembers(1)).isEmpty();
         assertThat(cluster.log.size()).isBetween(2 + 4 * 4, 2 + 5 * 4);
     }
 
     @Test
-    void the_one_that_differs_is_told_and_stops_nobody() {
-        goWrong(3, "wrong");
+    void divergent_member_is_notified_and_writes_continue() {
+        applyDivergentPut(3, "wrong");
         put("b", "right");
 
-        cluster.pass(Duration.ofMinutes(61));
+        cluster.advanceTime(Duration.ofMinutes(61));
 
-        assertThat(told).containsExactly(3L);
-        assertThat(differing(1)).containsExactly(3L).isEqualTo(differing(3));
+        assertThat(notifiedMembers).containsExactly(3L);
+        assertThat(differingMembers(1)).containsExactly(3L).isEqualTo(differingMembers(3));
         assertThat(put("c", "1").isError()).isFalse();
     }
 
     @Test
-    void the_leader_may_be_the_one_that_differs() {
-        goWrong(1, "wrong");
+    void divergent_leader_is_detected() {
+        applyDivergentPut(1, "wrong");
         put("b", "right");
 
-        cluster.pass(Duration.ofMinutes(61));
+        cluster.advanceTime(Duration.ofMinutes(61));
 
-        assertThat(told).containsExactly(1L);
+        assertThat(notifiedMembers).containsExactly(1L);
     }
 
     /**
      * An unreadable store is reported without waiting for the next periodic check, because its data is already lost.
      */
     @Test
-    void one_that_cannot_read_its_store_is_told_soon_and_leads_no_more() {
-        cluster.member(1).machine.noteDamage();
+    void leader_with_a_corrupt_store_is_notified_and_steps_down() {
+        cluster.member(1).machine.markCorrupt();
 
-        cluster.pass(Duration.ofSeconds(10));
+        cluster.advanceTime(Duration.ofSeconds(10));
 
-        assertThat(told).containsExactly(1L);
+        assertThat(notifiedMembers).containsExactly(1L);
         assertThat(cluster.member(1).status().role()).isNotEqualTo(RaftStatus.Role.LEADER);
         assertThat(put("c", "1").isError()).isFalse();
     }
 
     @Test
-    void two_that_cannot_read_their_stores_keep_what_they_have() {
-        cluster.member(2).machine.noteDamage();
-        cluster.member(3).machine.noteDamage();
+    void no_store_is_discarded_when_a_majority_is_corrupt() {
+        cluster.member(2).machine.markCorrupt();
+        cluster.member(3).machine.markCorrupt();
 
-        cluster.pass(Duration.ofMinutes(3));
+        cluster.advanceTime(Duration.ofMinutes(3));
 
-        assertThat(told).isEmpty();
+        assertThat(notifiedMembers).isEmpty();
         assertThat(put("c", "1").isError()).isFalse();
     }
 
     @Test
-    void one_that_was_refilled_is_like_the_others_again() throws IOException {
-        goWrong(3, "wrong");
+    void resynchronized_member_is_no_longer_reported_as_divergent() throws IOException {
+        applyDivergentPut(3, "wrong");
         put("b", "right");
-        cluster.pass(Duration.ofMinutes(61));
-        FakeCluster.Member refilled = cluster.member(3);
+        cluster.advanceTime(Duration.ofMinutes(61));
+        FakeCluster.Member resynchronized = cluster.member(3);
         comparers.get(2).close();
-        refilled.stop();
-        Directories.delete(refilled.directory);
+        resynchronized.stop();
+        Directories.delete(resynchronized.directory);
         // The member replays the log, including the entries that reported its previous store as divergent.
-        cluster.onRestart = this::compare;
-        refilled.restart();
+        cluster.onRestart = this::startComparer;
+        resynchronized.restart();
 
-        cluster.pass(Duration.ofMinutes(3));
+        cluster.advanceTime(Duration.ofMinutes(3));
 
-        assertThat(told).containsExactly(3L);
-        assertThat(differing(1)).isEmpty();
+        assertThat(notifiedMembers).containsExactly(3L);
+        assertThat(differingMembers(1)).isEmpty();
     }
 
     @Test
-    void it_takes_a_majority_to_judge() {
-        goWrong(3, "wrong");
-        cluster.member(2).cutOff();
-        cluster.member(1).propose(KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, putOf("b", "right")));
+    void divergence_is_reported_only_when_a_majority_agrees_on_a_hash() {
+        applyDivergentPut(3, "wrong");
+        cluster.member(2).isolate();
+        cluster.member(1)
+                .propose(KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, putRequest("b", "right")));
 
-        cluster.pass(Duration.ofMinutes(61));
-        assertThat(told).isEmpty();
+        cluster.advanceTime(Duration.ofMinutes(61));
+        assertThat(notifiedMembers).isEmpty();
 
-        cluster.member(2).heal();
-        cluster.pass(Duration.ofSeconds(1));
-        assertThat(told).containsExactly(3L);
+        cluster.member(2).healPartition();
+        cluster.advanceTime(Duration.ofSeconds(1));
+        assertThat(notifiedMembers).containsExactly(3L);
     }
 
     @Test
-    void nothing_is_changed_any_more_if_nobody_can_say_who_is_right() {
-        goWrong(2, "2");
-        goWrong(3, "3");
+    void three_different_hashes_raise_the_corrupt_alarm_and_block_writes() {
+        applyDivergentPut(2, "2");
+        applyDivergentPut(3, "3");
         put("b", "right");
 
-        cluster.pass(Duration.ofMinutes(61));
+        cluster.advanceTime(Duration.ofMinutes(61));
 
-        assertThat(told).isEmpty();
+        assertThat(notifiedMembers).isEmpty();
         assertThat(cluster.member(1).machine.store().alarms())
                 .containsExactly(
                         AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).build());
@@ -188,12 +194,13 @@ class ComparisonTest {
     }
 
     private void propose(KvCommand.Kind kind, MessageLite request) {
-        assertThat(cluster.get(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)))
+        assertThat(cluster.awaitResult(
+                                cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)))
                         .isError())
                 .isFalse();
     }
 
-    private static ChangeAuthRequest enable(String tokenKey) {
+    private static ChangeAuthRequest enableAuthRequest(String tokenKey) {
         return ChangeAuthRequest.newBuilder()
                 .setEnable(EnableAuth.newBuilder().setTokenKey(bytes(tokenKey)))
                 .build();
@@ -201,22 +208,23 @@ class ComparisonTest {
 
     /** Enables authentication with a separate token key for each member, as a restore at feature level 2 does. */
     private void enableAuthentication(String... tokenKeys) {
-        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raise(2));
+        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(2));
         ChangeAuthRequest.Builder change = ChangeAuthRequest.newBuilder();
         change.getAddUserBuilder().setName("root");
         propose(KvCommand.Kind.AUTH, change.build());
         change.getGrantRoleBuilder().setUser("root").setRole("root");
         propose(KvCommand.Kind.AUTH, change.build());
         for (int member = 2; member <= 3; member++) {
-            var own = KvCommand.encode(KvCommand.Kind.AUTH, KvCommand.Origin.NONE, enable(tokenKeys[member - 1]));
-            cluster.member(member).machine.apply(new Command(cluster.log.size() + 1, 1, own, false));
+            var command = KvCommand.encode(
+                    KvCommand.Kind.AUTH, KvCommand.Origin.NONE, enableAuthRequest(tokenKeys[member - 1]));
+            cluster.member(member).machine.apply(new Command(cluster.log.size() + 1, 1, command, false));
         }
-        propose(KvCommand.Kind.AUTH, enable(tokenKeys[0]));
+        propose(KvCommand.Kind.AUTH, enableAuthRequest(tokenKeys[0]));
     }
 
     private List<String> tokenKeysAfterUpgrade() {
-        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raise(FeatureLevel.SUPPORTED));
-        cluster.pass(Duration.ofSeconds(5));
+        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(FeatureLevel.SUPPORTED));
+        cluster.advanceTime(Duration.ofSeconds(5));
         return cluster.members.stream()
                 .map(member ->
                         member.machine.store().accounts().state().getTokenKey().toStringUtf8())
@@ -226,24 +234,24 @@ class ComparisonTest {
     @Test
     void upgrade_makes_token_keys_equal_and_clears_the_alarm_that_they_caused() {
         enableAuthentication("first", "second", "third");
-        cluster.pass(Duration.ofMinutes(61));
+        cluster.advanceTime(Duration.ofMinutes(61));
         assertThat(put("c", "1").error()).isEqualTo(KvError.CORRUPT);
 
         assertThat(tokenKeysAfterUpgrade()).containsOnly("first");
 
         assertThat(put("c", "1").isError()).isFalse();
-        cluster.pass(Duration.ofMinutes(61));
+        cluster.advanceTime(Duration.ofMinutes(61));
         assertThat(put("c", "2").isError()).isFalse();
-        assertThat(told).isEmpty();
+        assertThat(notifiedMembers).isEmpty();
     }
 
     @Test
     void upgrade_keeps_equal_token_keys_and_an_alarm_that_has_another_cause() {
         enableAuthentication("same", "same", "same");
-        goWrong(2, "2");
-        goWrong(3, "3");
+        applyDivergentPut(2, "2");
+        applyDivergentPut(3, "3");
         put("b", "right");
-        cluster.pass(Duration.ofMinutes(61));
+        cluster.advanceTime(Duration.ofMinutes(61));
 
         assertThat(tokenKeysAfterUpgrade()).containsOnly("same");
 
@@ -252,24 +260,26 @@ class ComparisonTest {
     }
 
     @Test
-    void whoever_knows_better_can_disarm_the_alarm() {
-        goWrong(3, "wrong");
+    void operator_can_disarm_the_corrupt_alarm() {
+        applyDivergentPut(3, "wrong");
         put("b", "right");
-        cluster.pass(Duration.ofMinutes(61));
+        cluster.advanceTime(Duration.ofMinutes(61));
 
         AlarmRequest disarm = AlarmRequest.newBuilder()
                 .setAction(AlarmAction.DEACTIVATE)
                 .setMemberID(3)
                 .setAlarm(AlarmType.CORRUPT)
                 .build();
-        cluster.get(cluster.member(2).propose(KvCommand.encode(KvCommand.Kind.ALARM, KvCommand.Origin.NONE, disarm)));
+        cluster.awaitResult(
+                cluster.member(2).propose(KvCommand.encode(KvCommand.Kind.ALARM, KvCommand.Origin.NONE, disarm)));
 
-        assertThat(differing(1)).isEmpty();
+        assertThat(differingMembers(1)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void snapshot_of_an_earlier_release_is_compared_at_once(boolean lacksWrite) throws IOException {
+    void snapshot_from_an_earlier_release_triggers_an_immediate_consistency_check(boolean lacksWrite)
+            throws IOException {
         byte[] snapshot = SnapshotIndexTest.packAsEarlierRelease(
                 SnapshotIndexTest.unpack(cluster.member(1).machine.snapshot(), directory));
         if (lacksWrite) {
@@ -279,9 +289,9 @@ class ComparisonTest {
         }
         cluster.member(3).machine.restore(new ByteArrayInputStream(snapshot), cluster.log.size());
 
-        cluster.pass(Duration.ofSeconds(3));
+        cluster.advanceTime(Duration.ofSeconds(3));
 
-        assertThat(told).isEqualTo(lacksWrite ? List.of(3L) : List.of());
+        assertThat(notifiedMembers).isEqualTo(lacksWrite ? List.of(3L) : List.of());
         assertThat(cluster.member(3).machine.store().isUnverified()).isEqualTo(lacksWrite);
     }
 }

@@ -30,17 +30,18 @@ class ConcurrentReadTest {
     Path directory;
 
     @Test
-    void readers_never_see_half_a_transaction() throws IOException, InterruptedException, ExecutionException {
+    void readers_never_see_a_partially_applied_transaction()
+            throws IOException, InterruptedException, ExecutionException {
         AtomicBoolean done = new AtomicBoolean();
         ExecutorService readers = Executors.newFixedThreadPool(3);
         try (TestStore store = new TestStore(directory)) {
-            List<Future<Long>> reading = new ArrayList<>();
+            List<Future<Long>> results = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                reading.add(readers.submit(() -> read(store.store(), done)));
+                results.add(readers.submit(() -> readUntilDone(store.store(), done)));
             }
-            write(store);
+            writeCounters(store);
             done.set(true);
-            for (Future<Long> reader : reading) {
+            for (Future<Long> reader : results) {
                 assertThat(reader.get()).isPositive();
             }
         } finally {
@@ -49,7 +50,7 @@ class ConcurrentReadTest {
     }
 
     /** Each transaction raises every counter by one, so at revision r all of them are r - 1. */
-    private static void write(TestStore store) throws IOException {
+    private static void writeCounters(TestStore store) throws IOException {
         for (int round = 0; round < 150; round++) {
             List<Command> batch = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
@@ -70,7 +71,7 @@ class ConcurrentReadTest {
         }
     }
 
-    private static long read(KvStore store, AtomicBoolean done) {
+    private static long readUntilDone(KvStore store, AtomicBoolean done) {
         RangeRequest.Builder all = RangeRequest.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l"));
         long previous = 0;
         boolean isLastRound = false;
@@ -80,14 +81,15 @@ class ConcurrentReadTest {
             RangeResponse now = range(store, all.setRevision(0).setLimit(0));
             long revision = now.getHeader().getRevision();
             assertThat(revision).isGreaterThanOrEqualTo(previous);
-            check(now, revision);
+            assertCountersMatchRevision(now, revision);
             RangeResponse limited = range(store, all.setLimit(3));
             long count = limited.getHeader().getRevision() == 1 ? 0 : PAIRS;
             assertThat(limited.getCount()).isEqualTo(count);
             KvResult past = store.range(
                     all.setRevision(Math.max(1, revision - 2)).setLimit(0).build());
             if (!past.isError()) {
-                check(past.toMessage(TestStore.HEADER, RangeResponse.parser()), Math.max(1, revision - 2));
+                assertCountersMatchRevision(
+                        past.toMessage(TestStore.HEADER, RangeResponse.parser()), Math.max(1, revision - 2));
             }
             previous = revision;
         }
@@ -98,9 +100,9 @@ class ConcurrentReadTest {
         return store.range(range.build()).toMessage(TestStore.HEADER, RangeResponse.parser());
     }
 
-    private static void check(RangeResponse answer, long revision) {
-        assertThat(answer.getKvsCount()).isEqualTo(revision == 1 ? 0 : PAIRS);
-        for (KeyValue kv : answer.getKvsList()) {
+    private static void assertCountersMatchRevision(RangeResponse response, long revision) {
+        assertThat(response.getKvsCount()).isEqualTo(revision == 1 ? 0 : PAIRS);
+        for (KeyValue kv : response.getKvsList()) {
             assertThat(kv.getModRevision()).isEqualTo(revision);
             assertThat(kv.getValue().toStringUtf8()).isEqualTo(Long.toString(revision - 1));
         }

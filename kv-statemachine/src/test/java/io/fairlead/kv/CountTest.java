@@ -31,15 +31,15 @@ class CountTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void counts_stay_right_while_keys_come_and_go(long seed) {
+    void counts_stay_correct_under_random_puts_and_deletes(long seed) {
         Random random = new Random(seed);
         try (TestStore store = new TestStore(directory)) {
             for (int round = 0; round < 60; round++) {
-                change(store, random);
+                applyRandomChanges(store, random);
                 for (int i = 0; i < 20; i++) {
                     String from = key(random);
                     String to = random.nextInt(5) == 0 ? "\0" : key(random);
-                    assertThat(count(store, from, to, 0)).isEqualTo(size(expected, from, to));
+                    assertThat(count(store, from, to, 0)).isEqualTo(expectedCount(expected, from, to));
                 }
                 if (round % 20 == 19) {
                     store.reopen();
@@ -49,7 +49,7 @@ class CountTest {
     }
 
     @Test
-    void counts_of_the_past_are_found_by_walking_back_or_through() {
+    void counts_are_correct_at_every_past_revision() {
         Random random = new Random(7);
         try (TestStore store = new TestStore(directory)) {
             past.add(new TreeSet<>());
@@ -72,13 +72,13 @@ class CountTest {
             for (int revision = 1; revision < past.size(); revision++) {
                 assertThat(count(store, "k1", "k4", revision))
                         .as("revision %s", revision)
-                        .isEqualTo(size(past.get(revision), "k1", "k4"));
+                        .isEqualTo(expectedCount(past.get(revision), "k1", "k4"));
             }
         }
     }
 
     @Test
-    void a_limited_range_counts_all() {
+    void range_with_a_limit_counts_all_matching_keys() {
         try (TestStore store = new TestStore(directory)) {
             List<Command> batch = new ArrayList<>();
             for (int i = 0; i < 5000; i++) {
@@ -86,18 +86,18 @@ class CountTest {
             }
             store.applyAll(batch);
 
-            RangeResponse answer = store.range(RangeRequest.newBuilder()
+            RangeResponse response = store.range(RangeRequest.newBuilder()
                     .setKey(bytes("key00100"))
                     .setRangeEnd(bytes("key04100"))
                     .setLimit(3));
 
-            assertThat(answer.getKvsCount()).isEqualTo(3);
-            assertThat(answer.getMore()).isTrue();
-            assertThat(answer.getCount()).isEqualTo(4000);
+            assertThat(response.getKvsCount()).isEqualTo(3);
+            assertThat(response.getMore()).isTrue();
+            assertThat(response.getCount()).isEqualTo(4000);
         }
     }
 
-    private void change(TestStore store, Random random) {
+    private void applyRandomChanges(TestStore store, Random random) {
         List<Command> batch = new ArrayList<>();
         int choice = random.nextInt(4);
         if (choice == 0) {
@@ -143,7 +143,7 @@ class CountTest {
                 .getCount();
     }
 
-    private static long size(NavigableSet<String> keys, String from, String to) {
+    private static long expectedCount(NavigableSet<String> keys, String from, String to) {
         if (to.equals("\0")) {
             return keys.tailSet(from).size();
         }

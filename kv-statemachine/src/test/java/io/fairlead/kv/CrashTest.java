@@ -30,16 +30,16 @@ class CrashTest {
     Path directory;
 
     @Test
-    void what_a_killed_process_leaves_is_the_state_after_some_entry() throws IOException, InterruptedException {
+    void store_recovers_a_consistent_state_after_the_process_is_killed() throws IOException, InterruptedException {
         Random random = new Random(1);
         long before = 0;
         for (int i = 0; i < KILLS; i++) {
-            long promised = runAndKill(2 + random.nextInt(6));
+            long reportedDurableIndex = runAndKill(2 + random.nextInt(6));
             try (TestStore store = new TestStore(directory, options())) {
                 long applied = store.machine().durableIndex();
-                assertThat(applied).isGreaterThanOrEqualTo(Math.max(before, promised));
+                assertThat(applied).isGreaterThanOrEqualTo(Math.max(before, reportedDurableIndex));
                 assertThat(store.store().currentRevision()).isEqualTo(applied + 1);
-                check(store, applied);
+                assertStateAtIndex(store, applied);
                 before = applied;
             }
         }
@@ -50,7 +50,7 @@ class CrashTest {
      * Checks the store against the expected state. Entries write {@value #KEYS} keys in rotation, so the applied index
      * determines that state.
      */
-    private static void check(TestStore store, long applied) {
+    private static void assertStateAtIndex(TestStore store, long applied) {
         long keys = Math.min(applied, KEYS);
         RangeRequest.Builder all = RangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
         assertThat(store.range(all.setCountOnly(true)).getCount()).isEqualTo(keys);

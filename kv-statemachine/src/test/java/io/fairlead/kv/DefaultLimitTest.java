@@ -56,7 +56,7 @@ class DefaultLimitTest {
         store.close();
     }
 
-    private void raiseLevel() {
+    private void raiseFeatureLevel() {
         store.apply(
                 Kind.RAISE_FEATURE_LEVEL,
                 RaiseFeatureLevelRequest.newBuilder()
@@ -65,7 +65,7 @@ class DefaultLimitTest {
     }
 
     /** Returns the name of the limit that was exceeded, another error, or {@link #OK}. */
-    private static String outcome(KvResult result) {
+    private static String describeResult(KvResult result) {
         return result.exceededLimits().stream()
                 .map(ExceededLimit::name)
                 .findFirst()
@@ -73,15 +73,15 @@ class DefaultLimitTest {
     }
 
     private String apply(Kind kind, MessageLite.Builder request) {
-        return outcome(store.apply(kind, request.build()));
+        return describeResult(store.apply(kind, request.build()));
     }
 
-    private static PutRequest.Builder instance(String id, int valueBytes) {
+    private static PutRequest.Builder instancePutRequest(String id, int valueBytes) {
         return PutRequest.newBuilder().setKey(bytes(INSTANCE + id)).setValue(bytes("x".repeat(valueBytes)));
     }
 
     private String put(String id, int valueBytes) {
-        return apply(Kind.PUT, instance(id, valueBytes));
+        return apply(Kind.PUT, instancePutRequest(id, valueBytes));
     }
 
     private String set(String key, String text) {
@@ -101,11 +101,12 @@ class DefaultLimitTest {
     }
 
     @Test
-    void a_large_item_is_refused_until_its_limit_is_raised_and_other_fields_keep_their_defaults() {
-        raiseLevel();
-        KvResult refused = store.apply(Kind.PUT, instance("a", 128 << 10).build());
-        assertThat(refused.error()).isEqualTo(KvError.ITEM_TOO_LARGE);
-        assertThat(refused.errorMessage())
+    void large_item_is_refused_until_its_limit_is_raised_and_other_fields_keep_their_defaults() {
+        raiseFeatureLevel();
+        KvResult rejected =
+                store.apply(Kind.PUT, instancePutRequest("a", 128 << 10).build());
+        assertThat(rejected.error()).isEqualTo(KvError.ITEM_TOO_LARGE);
+        assertThat(rejected.errorMessage())
                 .isEqualTo("etcdserver: limit exceeded: 131072 bytes per item below @sys/registry/instances/"
                         + " (instances_item); to raise the limit, set 'item=NUMBER' in the key"
                         + " @sys/limits/prefix/@sys/registry/instances/");
@@ -114,26 +115,29 @@ class DefaultLimitTest {
         assertThat(put("a", 128 << 10)).isEqualTo("instances_item");
         set(DefaultLimit.INSTANCES.key(), "keys=2 item=1MiB");
         assertThat(put("a", 128 << 10)).isEqualTo(OK);
-        assertThat(apply(Kind.TXN, txn(instance("b", 1), instance("c", 1)))).isEqualTo("instances_keys");
+        assertThat(apply(Kind.TXN, txn(instancePutRequest("b", 1), instancePutRequest("c", 1))))
+                .isEqualTo("instances_keys");
         assertThat(store.get(INSTANCE + "b").getCount()).isZero();
 
         store.delete(DeleteRangeRequest.newBuilder().setKey(bytes(DefaultLimit.INSTANCES.key())));
-        assertThat(apply(Kind.TXN, txn(instance("b", 1), instance("c", 1)))).isEqualTo(OK);
+        assertThat(apply(Kind.TXN, txn(instancePutRequest("b", 1), instancePutRequest("c", 1))))
+                .isEqualTo(OK);
         assertThat(put("d", 128 << 10)).isEqualTo("instances_item");
     }
 
     @Test
-    void below_level_2_only_proposals_are_checked_and_the_stored_data_can_later_change_but_not_grow() {
+    void oversized_data_from_feature_level_1_can_change_but_not_grow_after_the_upgrade() {
         assertThat(store.store()
-                        .checkProposal(txn(instance("a", 300_000)).build())
-                        .map(DefaultLimitTest::outcome))
+                        .checkProposal(txn(instancePutRequest("a", 300_000)).build())
+                        .map(DefaultLimitTest::describeResult))
                 .contains("instances_item");
         assertThat(put("a", 300_000)).isEqualTo(OK);
-        assertThat(store.store().checkProposal(instance("a", 300_100).build())).isEmpty();
+        assertThat(store.store().checkProposal(instancePutRequest("a", 300_100).build()))
+                .isEmpty();
         assertThat(set(DefaultLimit.INSTANCES.key(), "item=1MiB")).contains("malformed limit");
         assertThat(set(DefaultLimit.CLUSTER.key(), "leases=1")).contains("malformed limit");
 
-        raiseLevel();
+        raiseFeatureLevel();
         set(DefaultLimit.INSTANCES.key(), "keys=0 bytes=0");
         assertThat(put("a", 300_001)).isEqualTo("instances_item");
         assertThat(put("a", 300_000)).isEqualTo(OK);
@@ -142,17 +146,17 @@ class DefaultLimitTest {
     }
 
     @Test
-    void status_updates_and_removals_pass_a_reached_limit() {
-        raiseLevel();
+    void status_updates_and_removals_are_accepted_at_the_limit() {
+        raiseFeatureLevel();
         put("a", 100);
         set(DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
         set(DefaultLimit.CLUSTER.key(), "leases=0");
 
-        AtomicWriteRequest.Builder status = AtomicWriteRequest.newBuilder().setTxn(txn(instance("a", 5000)));
+        AtomicWriteRequest.Builder status = AtomicWriteRequest.newBuilder().setTxn(txn(instancePutRequest("a", 5000)));
         assertThat(apply(Kind.ATOMIC_WRITE, status)).isEqualTo("instances_item");
         assertThat(apply(Kind.ATOMIC_WRITE, status.setIgnoresQuota(true).addGrants(lease(1))))
                 .isEqualTo(OK);
-        assertThat(apply(Kind.ATOMIC_WRITE, status.clearGrants().setTxn(txn(instance("a", 100_000)))))
+        assertThat(apply(Kind.ATOMIC_WRITE, status.clearGrants().setTxn(txn(instancePutRequest("a", 100_000)))))
                 .isEqualTo("instances_item");
 
         AtomicWriteRequest.Builder removal = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
@@ -161,7 +165,7 @@ class DefaultLimitTest {
         assertThat(store.store().limits().usage(DefaultLimit.INSTANCES)).isEqualTo(new Usage(0, 0));
     }
 
-    private String tree(TreeOp.Type type, String path, int dataBytes) {
+    private String applyZnodeOp(TreeOp.Type type, String path, int dataBytes) {
         Znode.Builder node = Znode.newBuilder()
                 .setData(bytes("x".repeat(dataBytes)))
                 .addAcl(ZnodeAcl.newBuilder().setScheme("world").setId("anyone").setPermissions(31));
@@ -173,21 +177,21 @@ class DefaultLimitTest {
     }
 
     @Test
-    void a_full_tree_refuses_growth_but_accepts_data_of_the_same_size_and_deletions() {
-        raiseLevel();
-        assertThat(tree(TreeOp.Type.CREATE, "/a", 1_048_575)).isEqualTo(OK);
+    void znode_limit_rejects_growth_but_accepts_same_size_updates_and_deletions() {
+        raiseFeatureLevel();
+        assertThat(applyZnodeOp(TreeOp.Type.CREATE, "/a", 1_048_575)).isEqualTo(OK);
         set(DefaultLimit.ZNODES.key(), "bytes=1000");
 
-        assertThat(tree(TreeOp.Type.CREATE, "/b", 1)).isEqualTo("znodes_bytes");
-        assertThat(tree(TreeOp.Type.SET_DATA, "/a", 1_048_576)).isEqualTo("znodes_bytes");
-        assertThat(tree(TreeOp.Type.SET_DATA, "/a", 1_048_575)).isEqualTo(OK);
-        assertThat(tree(TreeOp.Type.DELETE, "/a", 0)).isEqualTo(OK);
-        assertThat(tree(TreeOp.Type.CREATE, "/b", 1)).isEqualTo(OK);
+        assertThat(applyZnodeOp(TreeOp.Type.CREATE, "/b", 1)).isEqualTo("znodes_bytes");
+        assertThat(applyZnodeOp(TreeOp.Type.SET_DATA, "/a", 1_048_576)).isEqualTo("znodes_bytes");
+        assertThat(applyZnodeOp(TreeOp.Type.SET_DATA, "/a", 1_048_575)).isEqualTo(OK);
+        assertThat(applyZnodeOp(TreeOp.Type.DELETE, "/a", 0)).isEqualTo(OK);
+        assertThat(applyZnodeOp(TreeOp.Type.CREATE, "/b", 1)).isEqualTo(OK);
     }
 
     @Test
-    void stored_limits_are_limited_but_a_default_can_always_be_raised() {
-        raiseLevel();
+    void number_of_stored_limits_is_capped_but_defaults_can_always_be_raised() {
+        raiseFeatureLevel();
         set(DefaultLimit.STORED_LIMITS.key(), "keys=1");
         assertThat(set("@sys/limits/user/ann", "leases=1")).isEqualTo("stored_limits_keys");
         assertThat(set(DefaultLimit.INSTANCES.key(), "item=1MiB")).isEqualTo(OK);
@@ -212,7 +216,7 @@ class DefaultLimitTest {
 
     @Test
     void users_roles_permissions_and_leases_are_limited() {
-        raiseLevel();
+        raiseFeatureLevel();
         set(DefaultLimit.AUTH.key(), "users=0 roles=1 permissions=1");
         set(DefaultLimit.CLUSTER.key(), "leases=1");
         assertThat(apply(
@@ -254,18 +258,18 @@ class DefaultLimitTest {
                 case 1 -> apply(Kind.LEASE_GRANT, lease(lease));
                 case 2 ->
                     apply(Kind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease));
-                case 3 -> apply(Kind.PUT, instance(id, 10).setLease(lease));
+                case 3 -> apply(Kind.PUT, instancePutRequest(id, 10).setLease(lease));
                 case 4 ->
                     apply(
                             Kind.ATOMIC_WRITE,
                             AtomicWriteRequest.newBuilder()
                                     .addGrants(lease(lease))
-                                    .setTxn(txn(instance(id, random.nextInt(2) << 18))));
+                                    .setTxn(txn(instancePutRequest(id, random.nextInt(2) << 18))));
                 default -> put(id, random.nextInt(3000));
             }
             switch (i) {
                 case 50, 200 -> store.reopen();
-                case 100 -> raiseLevel();
+                case 100 -> raiseFeatureLevel();
                 case 250 -> store.crash();
                 case 300 -> store.restore(store.snapshot(), store.index());
                 default -> {}

@@ -27,7 +27,7 @@ final class EtcdBucketHash {
         return revisions.size();
     }
 
-    private long main(int number) {
+    private long mainRevision(int number) {
         return ByteBuffer.wrap(revisions.get(number)).getLong();
     }
 
@@ -36,22 +36,22 @@ final class EtcdBucketHash {
     }
 
     /** Returns the positions of the records that hold the current version of each key at the given revision. */
-    private Set<Integer> live(long revision) throws InvalidProtocolBufferException {
+    private Set<Integer> liveRecordsAt(long revision) throws InvalidProtocolBufferException {
         Map<ByteString, Integer> newest = new HashMap<>();
-        for (int i = 0; i < revisions.size() && main(i) <= revision; i++) {
+        for (int i = 0; i < revisions.size() && mainRevision(i) <= revision; i++) {
             newest.put(KeyValue.parseFrom(keyValues.get(i)).getKey(), i);
         }
         newest.values().removeIf(this::isTombstone);
         return new HashSet<>(newest.values());
     }
 
-    int at(long revision, long compacted) throws InvalidProtocolBufferException {
-        Set<Integer> live = live(revision);
+    int hashAtRevision(long revision, long compacted) throws InvalidProtocolBufferException {
+        Set<Integer> live = liveRecordsAt(revision);
         CRC32C hash = new CRC32C();
         hash.update("key".getBytes(StandardCharsets.US_ASCII));
-        for (int i = 0; i < revisions.size() && main(i) <= revision; i++) {
-            boolean isObsolete = main(i) <= compacted && !live.isEmpty() && !live.contains(i);
-            if (!isObsolete && !(main(i) == compacted && isTombstone(i))) {
+        for (int i = 0; i < revisions.size() && mainRevision(i) <= revision; i++) {
+            boolean isObsolete = mainRevision(i) <= compacted && !live.isEmpty() && !live.contains(i);
+            if (!isObsolete && !(mainRevision(i) == compacted && isTombstone(i))) {
                 hash.update(revisions.get(i));
                 hash.update(keyValues.get(i));
             }

@@ -50,7 +50,7 @@ class EtcdGoldenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 6, 11})
-    void answers_are_those_of_etcd(int recording) throws IOException {
+    void responses_match_those_recorded_from_etcd(int recording) throws IOException {
         String name = "/etcd-3.4.23-" + recording + ".gz";
         try (InputStream file = Objects.requireNonNull(EtcdGoldenTest.class.getResourceAsStream(name));
                 DataInputStream in = new DataInputStream(new GZIPInputStream(file));
@@ -58,52 +58,53 @@ class EtcdGoldenTest {
             int number = 0;
             for (Exchange expected = Exchange.read(in); expected != null; expected = Exchange.read(in)) {
                 number++;
-                assertThat(ask(store, expected.kind(), expected.request()))
+                assertThat(execute(store, expected.kind(), expected.request()))
                         .as("exchange %s: %s", number, expected.describe())
-                        .isEqualTo(expected.answer());
+                        .isEqualTo(expected.response());
             }
             assertThat(number).isGreaterThan(500);
         }
     }
 
-    private static Object ask(TestStore store, Kind kind, byte[] request) throws InvalidProtocolBufferException {
+    private static Object execute(TestStore store, Kind kind, byte[] request) throws InvalidProtocolBufferException {
         return switch (kind) {
             case PUT -> {
                 PutRequest put = PutRequest.parseFrom(request);
-                yield refused(KvRequests.validate(put))
-                        .orElseGet(() -> answer(store.apply(KvCommand.Kind.PUT, put), PutResponse.parser()));
+                yield validationError(KvRequests.validate(put))
+                        .orElseGet(() -> responseOrError(store.apply(KvCommand.Kind.PUT, put), PutResponse.parser()));
             }
             case DELETE -> {
                 DeleteRangeRequest delete = DeleteRangeRequest.parseFrom(request);
-                yield refused(KvRequests.validate(delete))
-                        .orElseGet(() ->
-                                answer(store.apply(KvCommand.Kind.DELETE_RANGE, delete), DeleteRangeResponse.parser()));
+                yield validationError(KvRequests.validate(delete))
+                        .orElseGet(() -> responseOrError(
+                                store.apply(KvCommand.Kind.DELETE_RANGE, delete), DeleteRangeResponse.parser()));
             }
             case TXN -> {
                 TxnRequest txn = TxnRequest.parseFrom(request);
-                yield refused(KvRequests.validate(txn))
-                        .orElseGet(() -> answer(
+                yield validationError(KvRequests.validate(txn))
+                        .orElseGet(() -> responseOrError(
                                 KvRequests.isReadOnly(txn)
                                         ? store.store().txn(txn)
                                         : store.apply(KvCommand.Kind.TXN, txn),
                                 TxnResponse.parser()));
             }
             case COMPACT ->
-                answer(store.compact(CompactionRequest.parseFrom(request).getRevision()), CompactionResponse.parser());
+                responseOrError(
+                        store.compact(CompactionRequest.parseFrom(request).getRevision()), CompactionResponse.parser());
             case GRANT ->
-                answer(
+                responseOrError(
                         store.apply(KvCommand.Kind.LEASE_GRANT, LeaseGrantRequest.parseFrom(request)),
                         LeaseGrantResponse.parser());
             case REVOKE ->
-                answer(
+                responseOrError(
                         store.apply(KvCommand.Kind.LEASE_REVOKE, LeaseRevokeRequest.parseFrom(request)),
                         LeaseRevokeResponse.parser());
             case TIME_TO_LIVE -> timeToLive(store.store(), LeaseTimeToLiveRequest.parseFrom(request));
             case LEASES -> leases(store.store());
             case RANGE -> {
                 RangeRequest range = RangeRequest.parseFrom(request);
-                yield refused(KvRequests.validate(range))
-                        .orElseGet(() -> answer(store.store().range(range), RangeResponse.parser()));
+                yield validationError(KvRequests.validate(range))
+                        .orElseGet(() -> responseOrError(store.store().range(range), RangeResponse.parser()));
             }
             case HASH -> {
                 long revision = HashKVRequest.parseFrom(request).getRevision();
@@ -144,15 +145,15 @@ class EtcdGoldenTest {
         return ResponseHeader.newBuilder().setRevision(store.currentRevision()).build();
     }
 
-    private static Optional<Object> refused(Optional<KvError> error) {
-        return error.map(EtcdGoldenTest::text);
+    private static Optional<Object> validationError(Optional<KvError> error) {
+        return error.map(EtcdGoldenTest::describeError);
     }
 
-    private static Object answer(KvResult result, Parser<? extends Message> parser) {
-        return result.isError() ? text(result.error()) : result.toMessage(TestStore.HEADER, parser);
+    private static Object responseOrError(KvResult result, Parser<? extends Message> parser) {
+        return result.isError() ? describeError(result.error()) : result.toMessage(TestStore.HEADER, parser);
     }
 
-    private static String text(KvError error) {
+    private static String describeError(KvError error) {
         return error.grpcCode() + " " + error.message();
     }
 }

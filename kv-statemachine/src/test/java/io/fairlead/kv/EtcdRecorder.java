@@ -96,12 +96,12 @@ final class EtcdRecorder {
     static final class Exchange {
         private final Kind kind;
         private final byte[] request;
-        private final Object answer;
+        private final Object response;
 
-        Exchange(Kind kind, byte[] request, Object answer) {
+        Exchange(Kind kind, byte[] request, Object response) {
             this.kind = kind;
             this.request = request;
-            this.answer = answer;
+            this.response = response;
         }
 
         Kind kind() {
@@ -112,8 +112,8 @@ final class EtcdRecorder {
             return request;
         }
 
-        Object answer() {
-            return answer;
+        Object response() {
+            return response;
         }
 
         String describe() throws InvalidProtocolBufferException {
@@ -124,10 +124,10 @@ final class EtcdRecorder {
             out.writeUTF(kind.name());
             out.writeInt(request.length);
             out.write(request);
-            out.writeBoolean(answer instanceof String);
-            byte[] bytes = answer instanceof String text
+            out.writeBoolean(response instanceof String);
+            byte[] bytes = response instanceof String text
                     ? text.getBytes(StandardCharsets.UTF_8)
-                    : ((Message) answer).toByteArray();
+                    : ((Message) response).toByteArray();
             out.writeInt(bytes.length);
             out.write(bytes);
         }
@@ -142,10 +142,10 @@ final class EtcdRecorder {
             byte[] request = in.readNBytes(in.readInt());
             boolean isError = in.readBoolean();
             byte[] bytes = in.readNBytes(in.readInt());
-            Object answer = isError
+            Object response = isError
                     ? new String(bytes, StandardCharsets.UTF_8)
                     : kind.response.getParserForType().parseFrom(bytes);
-            return new Exchange(kind, request, answer);
+            return new Exchange(kind, request, response);
         }
     }
 
@@ -166,78 +166,79 @@ final class EtcdRecorder {
             int choice = random.nextInt(100);
             Exchange exchange;
             if (choice < 6) {
-                exchange = lease(random, requests);
+                exchange = sendRandomLeaseRequest(random, requests);
             } else if (choice < 32) {
-                exchange = ask(Kind.PUT, oneIn(random, 20) ? wrongPut(requests) : requests.put());
+                exchange = send(Kind.PUT, randomOneIn(random, 20) ? invalidPut(requests) : requests.put());
             } else if (choice < 40) {
-                exchange = ask(Kind.DELETE, requests.delete());
+                exchange = send(Kind.DELETE, requests.delete());
             } else if (choice < 70) {
-                exchange = ask(Kind.TXN, txn(random, requests, revision, compacted));
+                exchange = send(Kind.TXN, txn(random, requests, revision, compacted));
             } else if (choice < 97) {
-                exchange = ask(Kind.RANGE, requests.range(revision, compacted));
+                exchange = send(Kind.RANGE, requests.range(revision, compacted));
             } else if (choice < 98) {
-                long target = requests.revision(revision, compacted);
-                exchange = ask(
+                long target = requests.randomRevision(revision, compacted);
+                exchange = send(
                         Kind.COMPACT,
                         CompactionRequest.newBuilder()
                                 .setRevision(target)
                                 .setPhysical(true) // etcd 3.4 returns a different hash during a compaction.
                                 .build());
-                compacted = exchange.answer() instanceof Message ? target : compacted;
+                compacted = exchange.response() instanceof Message ? target : compacted;
             } else {
-                long target = Math.min(revision, requests.revision(revision, compacted));
+                long target = Math.min(revision, requests.randomRevision(revision, compacted));
                 exchange = hash(target <= compacted ? 0 : target); // etcd 3.4 cannot hash at the compacted revision.
             }
             exchange.write(out);
-            if (exchange.answer() instanceof Message message) {
+            if (exchange.response() instanceof Message message) {
                 revision = ((ResponseHeader) message.getField(header(message))).getRevision();
             }
         }
     }
 
-    private Exchange lease(Random random, RandomRequests requests) throws IOException, InterruptedException {
+    private Exchange sendRandomLeaseRequest(Random random, RandomRequests requests)
+            throws IOException, InterruptedException {
         return switch (random.nextInt(7)) {
-            case 0, 1, 2 -> ask(Kind.GRANT, requests.grant());
-            case 3 -> ask(Kind.REVOKE, requests.revocation());
+            case 0, 1, 2 -> send(Kind.GRANT, requests.grant());
+            case 3 -> send(Kind.REVOKE, requests.revocation());
             case 4 -> {
-                Exchange exchange = ask(Kind.LEASES, LeaseLeasesRequest.getDefaultInstance());
-                LeaseLeasesResponse answer = (LeaseLeasesResponse) exchange.answer();
-                yield new Exchange(exchange.kind(), exchange.request(), inOrder(answer));
+                Exchange exchange = send(Kind.LEASES, LeaseLeasesRequest.getDefaultInstance());
+                LeaseLeasesResponse response = (LeaseLeasesResponse) exchange.response();
+                yield new Exchange(exchange.kind(), exchange.request(), sortLeasesById(response));
             }
             default -> {
-                Exchange exchange = ask(
+                Exchange exchange = send(
                         Kind.TIME_TO_LIVE,
                         LeaseTimeToLiveRequest.newBuilder()
-                                .setID(requests.lease())
+                                .setID(requests.randomLeaseId())
                                 .setKeys(random.nextBoolean())
                                 .build());
-                yield new Exchange(
-                        exchange.kind(), exchange.request(), withoutTime((LeaseTimeToLiveResponse) exchange.answer()));
+                yield new Exchange(exchange.kind(), exchange.request(), withoutRemainingTtl((LeaseTimeToLiveResponse)
+                        exchange.response()));
             }
         };
     }
 
     /** Sorts the leases by ID, because etcd returns them in order of expiry. */
-    private static LeaseLeasesResponse inOrder(LeaseLeasesResponse answer) {
-        List<LeaseStatus> leases = answer.getLeasesList().stream()
+    private static LeaseLeasesResponse sortLeasesById(LeaseLeasesResponse response) {
+        List<LeaseStatus> leases = response.getLeasesList().stream()
                 .sorted(Comparator.comparingLong(LeaseStatus::getID))
                 .toList();
-        return answer.toBuilder().clearLeases().addAllLeases(leases).build();
+        return response.toBuilder().clearLeases().addAllLeases(leases).build();
     }
 
     /** Makes a response deterministic by clearing the remaining TTL and sorting the keys. */
-    private static LeaseTimeToLiveResponse withoutTime(LeaseTimeToLiveResponse answer) {
-        List<ByteString> keys = answer.getKeysList().stream()
+    private static LeaseTimeToLiveResponse withoutRemainingTtl(LeaseTimeToLiveResponse response) {
+        List<ByteString> keys = response.getKeysList().stream()
                 .sorted(ByteString.unsignedLexicographicalComparator())
                 .toList();
-        return answer.toBuilder()
-                .setTTL(Math.min(0, answer.getTTL()))
+        return response.toBuilder()
+                .setTTL(Math.min(0, response.getTTL()))
                 .clearKeys()
                 .addAllKeys(keys)
                 .build();
     }
 
-    private static PutRequest wrongPut(RandomRequests requests) {
+    private static PutRequest invalidPut(RandomRequests requests) {
         return requests.put().toBuilder()
                 .setIgnoreValue(true)
                 .setValue(ByteString.copyFromUtf8("x"))
@@ -247,30 +248,31 @@ final class EtcdRecorder {
     /** Returns a random transaction, excluding the kinds that are known to crash etcd. */
     private static TxnRequest txn(Random random, RandomRequests requests, long revision, long compacted) {
         while (true) {
-            TxnRequest txn =
-                    oneIn(random, 4) ? requests.txn(revision, compacted, 3).build() : requests.txn(revision, compacted);
-            boolean stopsEtcd = txn.toString().contains("ignore_") && deletesToTheEnd(txn);
-            if (!stopsEtcd) {
+            TxnRequest txn = randomOneIn(random, 4)
+                    ? requests.txn(revision, compacted, 3).build()
+                    : requests.txn(revision, compacted);
+            boolean crashesEtcd = txn.toString().contains("ignore_") && hasUnboundedDelete(txn);
+            if (!crashesEtcd) {
                 return txn;
             }
         }
     }
 
-    private static boolean deletesToTheEnd(TxnRequest txn) {
-        return deletesToTheEnd(txn.getSuccessList()) || deletesToTheEnd(txn.getFailureList());
+    private static boolean hasUnboundedDelete(TxnRequest txn) {
+        return hasUnboundedDelete(txn.getSuccessList()) || hasUnboundedDelete(txn.getFailureList());
     }
 
-    private static boolean deletesToTheEnd(List<RequestOp> branch) {
+    private static boolean hasUnboundedDelete(List<RequestOp> branch) {
         return branch.stream()
                 .anyMatch(op -> op.getRequestDeleteRange().getRangeEnd().equals(TestStore.bytes("\0"))
-                        || deletesToTheEnd(op.getRequestTxn()));
+                        || hasUnboundedDelete(op.getRequestTxn()));
     }
 
-    private static boolean oneIn(Random random, int bound) {
+    private static boolean randomOneIn(Random random, int bound) {
         return random.nextInt(bound) == 0;
     }
 
-    private Exchange ask(Kind kind, Message request) throws IOException, InterruptedException {
+    private Exchange send(Kind kind, Message request) throws IOException, InterruptedException {
         HttpRequest post = HttpRequest.newBuilder(URI.create("http://" + endpoint + "/v3/" + kind.path))
                 .POST(HttpRequest.BodyPublishers.ofString(
                         JsonFormat.printer().preservingProtoFieldNames().print(request)))
@@ -284,13 +286,13 @@ final class EtcdRecorder {
             }
             return new Exchange(kind, request.toByteArray(), error.group(2) + " " + error.group(1));
         }
-        Message.Builder answer = kind.response.newBuilderForType();
-        JsonFormat.parser().merge(response.body(), answer);
-        ResponseHeader header = (ResponseHeader) answer.getField(header(answer));
-        answer.setField(
-                header(answer),
+        Message.Builder builder = kind.response.newBuilderForType();
+        JsonFormat.parser().merge(response.body(), builder);
+        ResponseHeader header = (ResponseHeader) builder.getField(header(builder));
+        builder.setField(
+                header(builder),
                 ResponseHeader.newBuilder().setRevision(header.getRevision()).build());
-        return new Exchange(kind, request.toByteArray(), answer.build());
+        return new Exchange(kind, request.toByteArray(), builder.build());
     }
 
     /** Gets the hash with etcdctl, because the JSON gateway of etcd 3.4 does not offer HashKV. */
@@ -306,13 +308,13 @@ final class EtcdRecorder {
         if (!hash.find()) {
             throw new IOException(json);
         }
-        HashKVResponse answer = HashKVResponse.newBuilder()
+        HashKVResponse response = HashKVResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(Long.parseLong(hash.group(1))))
                 .setHash((int) Long.parseLong(hash.group(2)))
                 .setCompactRevision(Long.parseLong(hash.group(3)))
                 .build();
         HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return new Exchange(Kind.HASH, request.toByteArray(), answer);
+        return new Exchange(Kind.HASH, request.toByteArray(), response);
     }
 
     private static FieldDescriptor header(MessageOrBuilder message) {

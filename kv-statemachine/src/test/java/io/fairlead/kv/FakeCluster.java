@@ -66,21 +66,21 @@ final class FakeCluster implements AutoCloseable {
         members.forEach(Member::catchUp);
     }
 
-    void pass(Duration duration) {
-        time.pass(duration);
+    void advanceTime(Duration duration) {
+        time.advance(duration);
     }
 
-    void await(String what, BooleanSupplier condition) {
+    void await(String description, BooleanSupplier condition) {
         for (int i = 0; i < 60_000; i++) {
             if (condition.getAsBoolean()) {
                 return;
             }
-            time.pass(Duration.ofMillis(10));
+            time.advance(Duration.ofMillis(10));
         }
-        throw new AssertionError("timed out waiting for: " + what);
+        throw new AssertionError("timed out waiting for: " + description);
     }
 
-    <T> T get(CompletionStage<T> stage) {
+    <T> T awaitResult(CompletionStage<T> stage) {
         CompletableFuture<T> future = stage.toCompletableFuture();
         await("a result", future::isDone);
         return future.join();
@@ -92,7 +92,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** The IDs of the leases whose expiry is suspended. */
-    final Set<Long> held = new HashSet<>();
+    final Set<Long> suspendedLeases = new HashSet<>();
 
     /** A cluster member with its store, its lease keeper and its view of the Raft group. */
     final class Member implements RaftGroup<KvResult> {
@@ -101,7 +101,7 @@ final class FakeCluster implements AutoCloseable {
         VirtualTime.Machine process = time.new Machine();
         KvStateMachine machine;
         LeaseKeeper keeper;
-        int questions;
+        int leaderRequests;
         int barriers;
         int proposals;
         int uncommitted;
@@ -110,12 +110,12 @@ final class FakeCluster implements AutoCloseable {
         boolean appliesLate;
 
         private final List<RaftListener> listeners = new ArrayList<>();
-        private final List<CompletableFuture<ByteBuffer>> asked = new ArrayList<>();
-        private @Nullable Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer;
+        private final List<CompletableFuture<ByteBuffer>> pendingRequests = new ArrayList<>();
+        private @Nullable Function<ByteBuffer, CompletionStage<ByteBuffer>> requestHandler;
         private Role role = Role.FOLLOWER;
         private long knownTerm;
         private @Nullable Member knownLeader;
-        private boolean cutOff;
+        private boolean isolated;
         private boolean stopped;
 
         Member(long id, Path directory) {
@@ -130,22 +130,22 @@ final class FakeCluster implements AutoCloseable {
                     .electionTimeout(ELECTION_TIMEOUT)
                     .requestTimeout(REQUEST_TIMEOUT)
                     .build();
-            return new LeaseKeeper(this, machine.store(), process, time, config, held::contains);
+            return new LeaseKeeper(this, machine.store(), process, time, config, suspendedLeases::contains);
         }
 
-        void cutOff() {
-            cutOff = true;
+        void isolate() {
+            isolated = true;
         }
 
-        void heal() {
-            cutOff = false;
+        void healPartition() {
+            isolated = false;
             catchUp();
         }
 
         void stop() {
             if (!stopped) {
                 stopped = true;
-                cutOff = true;
+                isolated = true;
                 keeper.close();
                 machine.close();
             }
@@ -161,11 +161,11 @@ final class FakeCluster implements AutoCloseable {
             stopped = false;
             keeper = newKeeper();
             onRestart.accept(this);
-            heal();
+            healPartition();
         }
 
         private boolean isReachable() {
-            return !cutOff && !process.isPaused();
+            return !isolated && !process.isPaused();
         }
 
         private void catchUp() {
@@ -176,11 +176,11 @@ final class FakeCluster implements AutoCloseable {
                 knownTerm = term;
                 knownLeader = leader;
                 role = leader == this ? Role.LEADER : Role.FOLLOWER;
-                listeners.forEach(each -> each.onRoleChanged(role, term, leaderId(), "elected"));
-                List<CompletableFuture<ByteBuffer>> lost = List.copyOf(asked);
-                asked.clear();
-                lost.forEach(question ->
-                        question.completeExceptionally(new OutcomeUnknownException("the leader has changed")));
+                listeners.forEach(listener -> listener.onRoleChanged(role, term, leaderId(), "elected"));
+                List<CompletableFuture<ByteBuffer>> lost = List.copyOf(pendingRequests);
+                pendingRequests.clear();
+                lost.forEach(request ->
+                        request.completeExceptionally(new OutcomeUnknownException("the leader has changed")));
             }
             long applied = appliesLate ? log.size() : machine.store().appliedIndex();
             for (Command command : log.subList((int) applied, log.size())) {
@@ -188,7 +188,7 @@ final class FakeCluster implements AutoCloseable {
             }
             if (role == Role.LEADER && readyTerm < term) {
                 readyTerm = term;
-                listeners.forEach(each -> each.onLeaderReady(term));
+                listeners.forEach(listener -> listener.onLeaderReady(term));
             }
         }
 
@@ -198,7 +198,7 @@ final class FakeCluster implements AutoCloseable {
             return knownLeader == null ? 0 : knownLeader.id;
         }
 
-        private boolean reachesLeader() {
+        private boolean canReachLeader() {
             return isReachable() && leader != null && leader.isReachable();
         }
 
@@ -206,16 +206,16 @@ final class FakeCluster implements AutoCloseable {
         public CompletionStage<KvResult> propose(ByteBuffer command) {
             proposals++;
             CompletableFuture<KvResult> result = new CompletableFuture<>();
-            time.after(HOP_NANOS, process, () -> {
-                if (!reachesLeader()) {
-                    fail(result, new OutcomeUnknownException("the leader is unreachable"));
+            time.scheduleAfter(HOP_NANOS, process, () -> {
+                if (!canReachLeader()) {
+                    failAfterTimeout(result, new OutcomeUnknownException("the leader is unreachable"));
                     return;
                 }
                 Command entry = new Command(log.size() + 1, term, command, true);
                 log.add(entry);
-                KvResult answer = machine.apply(entry);
+                KvResult response = machine.apply(entry);
                 members.forEach(Member::catchUp);
-                result.complete(answer);
+                result.complete(response);
             });
             return result;
         }
@@ -224,43 +224,43 @@ final class FakeCluster implements AutoCloseable {
         public CompletionStage<Long> readBarrier(Consistency consistency) {
             barriers++;
             CompletableFuture<Long> result = new CompletableFuture<>();
-            time.after(barrierNanos, process, () -> {
+            time.scheduleAfter(barrierNanos, process, () -> {
                 appliesLate = false;
                 catchUp(); // Contacting the other members reveals their current term.
-                if (reachesLeader()) {
+                if (canReachLeader()) {
                     result.complete((long) log.size());
                 } else {
-                    fail(result, new NotAcceptedException(Refusal.NO_QUORUM, 0, "no quorum"));
+                    failAfterTimeout(result, new NotAcceptedException(Refusal.NO_QUORUM, 0, "no quorum"));
                 }
             });
             return result;
         }
 
         @Override
-        public CompletionStage<ByteBuffer> askLeader(ByteBuffer question) {
-            questions++;
+        public CompletionStage<ByteBuffer> askLeader(ByteBuffer request) {
+            leaderRequests++;
             CompletableFuture<ByteBuffer> result = new CompletableFuture<>();
             Member target = knownLeader;
             if (target == null) {
                 return CompletableFuture.failedFuture(new NotAcceptedException(Refusal.NOT_LEADER, 0, "no leader"));
             }
-            asked.add(result);
-            fail(result, new OutcomeUnknownException("no response"));
-            time.after(HOP_NANOS, target.process, () -> {
+            pendingRequests.add(result);
+            failAfterTimeout(result, new OutcomeUnknownException("no response"));
+            time.scheduleAfter(HOP_NANOS, target.process, () -> {
                 if (target != this && !(isReachable() && target.isReachable())) {
                     return;
                 }
-                if (target.role != Role.LEADER || target.answerer == null) {
+                if (target.role != Role.LEADER || target.requestHandler == null) {
                     result.completeExceptionally(new NotAcceptedException(Refusal.NOT_LEADER, 0, "not the leader"));
                     return;
                 }
-                var unused = target.answerer.apply(question).handle((answer, failure) -> {
-                    time.after(HOP_NANOS, process, () -> {
+                var unused = target.requestHandler.apply(request).handle((response, failure) -> {
+                    time.scheduleAfter(HOP_NANOS, process, () -> {
                         if (target != this && !(isReachable() && target.isReachable())) {
                             return;
                         }
                         if (failure == null) {
-                            result.complete(answer);
+                            result.complete(response);
                         } else {
                             result.completeExceptionally(failure);
                         }
@@ -272,13 +272,13 @@ final class FakeCluster implements AutoCloseable {
         }
 
         /** Fails the future if it is still incomplete after the request timeout. */
-        private void fail(CompletableFuture<?> result, RaftException failure) {
-            time.after(REQUEST_TIMEOUT.toNanos(), process, () -> result.completeExceptionally(failure));
+        private void failAfterTimeout(CompletableFuture<?> result, RaftException failure) {
+            time.scheduleAfter(REQUEST_TIMEOUT.toNanos(), process, () -> result.completeExceptionally(failure));
         }
 
         @Override
-        public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> newAnswerer) {
-            answerer = newAnswerer;
+        public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
+            requestHandler = handler;
         }
 
         @Override
@@ -343,7 +343,7 @@ final class FakeCluster implements AutoCloseable {
         }
 
         @Override
-        public void close(Duration patience) {
+        public void close(Duration timeout) {
             throw new UnsupportedOperationException();
         }
 

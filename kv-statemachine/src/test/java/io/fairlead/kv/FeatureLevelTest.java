@@ -23,7 +23,7 @@ class FeatureLevelTest {
     @TempDir
     Path directory;
 
-    static RaiseFeatureLevelRequest raise(int level) {
+    static RaiseFeatureLevelRequest raiseLevelRequest(int level) {
         return RaiseFeatureLevelRequest.newBuilder().setLevel(level).build();
     }
 
@@ -33,7 +33,7 @@ class FeatureLevelTest {
 
     @ParameterizedTest
     @CsvSource({"0, 2, command format 2", "1, 15, command kind 15", "1, -1, command kind 255"})
-    void an_unknown_command_stops_the_batch_after_the_commands_before_it(int position, byte value, String reason) {
+    void unknown_command_stops_the_batch_after_the_commands_before_it(int position, byte value, String reason) {
         try (TestStore store = new TestStore(directory)) {
             ByteBuffer unknown =
                     KvCommand.encode(Kind.PUT, KvCommand.Origin.NONE, put("b")).put(position, value);
@@ -55,9 +55,10 @@ class FeatureLevelTest {
     }
 
     @Test
-    void a_level_above_the_supported_one_stops_the_member() {
+    void unsupported_feature_level_stops_the_member() {
         try (TestStore store = new TestStore(directory)) {
-            assertThatThrownBy(() -> store.apply(Kind.RAISE_FEATURE_LEVEL, raise(FeatureLevel.SUPPORTED + 1)))
+            assertThatThrownBy(
+                            () -> store.apply(Kind.RAISE_FEATURE_LEVEL, raiseLevelRequest(FeatureLevel.SUPPORTED + 1)))
                     .isInstanceOf(UnsupportedFeatureException.class);
             assertThat(store.store().appliedIndex()).isZero();
             assertThat(store.store().featureLevel()).isEqualTo(FeatureLevel.INITIAL);
@@ -65,7 +66,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void a_command_above_the_cluster_level_has_no_effect() {
+    void command_above_the_cluster_feature_level_is_rejected() {
         try (TestStore store = new TestStore(directory)) {
             AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
             write.getTxnBuilder().addSuccessBuilder().setRequestPut(put("a"));
@@ -76,11 +77,11 @@ class FeatureLevelTest {
     }
 
     @Test
-    void the_level_never_decreases_and_survives_restarts_and_snapshots(@TempDir Path other) throws IOException {
+    void feature_level_never_decreases_and_survives_restarts_and_snapshots(@TempDir Path other) throws IOException {
         try (TestStore store = new TestStore(directory);
                 TestStore follower = new TestStore(other)) {
-            store.apply(Kind.RAISE_FEATURE_LEVEL, raise(2));
-            store.apply(Kind.RAISE_FEATURE_LEVEL, raise(1));
+            store.apply(Kind.RAISE_FEATURE_LEVEL, raiseLevelRequest(2));
+            store.apply(Kind.RAISE_FEATURE_LEVEL, raiseLevelRequest(1));
             store.reopen();
             List<Integer> reported = new ArrayList<>();
             follower.store().onFeatureLevel(reported::add);

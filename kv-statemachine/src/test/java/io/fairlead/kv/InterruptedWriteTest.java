@@ -59,7 +59,7 @@ class InterruptedWriteTest {
                     .as("the unfinished write is in the database")
                     .hasSizeGreaterThan(5 << 20);
         } finally {
-            writer.committed().release();
+            writer.committedView().release();
             db.release();
         }
     }

@@ -51,20 +51,20 @@ class KvBackupTest {
     private Path file;
 
     @BeforeEach
-    void nameFile() {
+    void initBackupPath() {
         file = directory.resolve("backup.db");
     }
 
-    private static void measure(KvBackup backup) {
-        boolean goesOn = true;
-        while (goesOn) {
-            goesOn = backup.measure();
+    private static void measureBackupSize(KvBackup backup) {
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = backup.measure();
         }
     }
 
-    private void write(KvBackup backup) throws IOException {
+    private void writeBackup(KvBackup backup) throws IOException {
         try (OutputStream out = Files.newOutputStream(file)) {
-            measure(backup);
+            measureBackupSize(backup);
             for (List<byte[]> blobs = backup.next(); !blobs.isEmpty(); blobs = backup.next()) {
                 for (byte[] blob : blobs) {
                     out.write(blob);
@@ -74,7 +74,7 @@ class KvBackupTest {
         assertThat(Files.size(file)).isEqualTo(backup.bytes());
     }
 
-    private Map<String, String> texts(String bucket) throws IOException {
+    private Map<String, String> readBucketAsText(String bucket) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         try (BoltFile bolt = BoltFile.open(file)) {
             bolt.read(bucket, (key, value) -> {
@@ -85,7 +85,7 @@ class KvBackupTest {
         return texts;
     }
 
-    private Map<String, String> hex(String bucket) throws IOException {
+    private Map<String, String> readBucketAsHex(String bucket) throws IOException {
         Map<String, String> hex = new TreeMap<>();
         try (BoltFile bolt = BoltFile.open(file)) {
             bolt.read(bucket, (key, value) -> {
@@ -96,7 +96,7 @@ class KvBackupTest {
         return hex;
     }
 
-    private EtcdBucketHash keys() throws IOException {
+    private EtcdBucketHash readKeyBucket() throws IOException {
         EtcdBucketHash keys = new EtcdBucketHash();
         try (BoltFile bolt = BoltFile.open(file)) {
             bolt.read("key", (key, value) -> {
@@ -109,7 +109,7 @@ class KvBackupTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void its_hashes_are_those_of_the_store_however_far_the_compaction_is(long seed) throws Exception {
+    void backup_hashes_match_the_store_during_and_after_compaction(long seed) throws Exception {
         boolean isSlow = seed % 2 == 0;
         KvOptions defaults = KvOptions.defaults();
         KvOptions options = new KvOptions(
@@ -141,15 +141,15 @@ class KvBackupTest {
                 store.store().compacted(compacted).join();
             }
             try (KvBackup backup = store.store().backup(MEMBERS, BLOB_BYTES)) {
-                write(backup);
+                writeBackup(backup);
             }
 
-            EtcdBucketHash keys = keys();
+            EtcdBucketHash keys = readKeyBucket();
             long newest = store.store().currentRevision();
             for (long revision = compacted; revision <= newest; revision++) {
                 HashKVResponse hash =
                         store.store().hashKv(revision).toMessage(TestStore.HEADER, HashKVResponse.parser());
-                assertThat(keys.at(revision, compacted))
+                assertThat(keys.hashAtRevision(revision, compacted))
                         .as("revision %s", revision)
                         .isEqualTo(hash.getHash());
             }
@@ -157,7 +157,7 @@ class KvBackupTest {
     }
 
     @Test
-    void it_is_the_store_of_the_moment_at_which_it_began() throws IOException {
+    void backup_is_unaffected_by_later_writes_and_compactions() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             for (int i = 0; i < 100; i++) {
                 store.put("key" + i, "x".repeat(10_000));
@@ -169,16 +169,16 @@ class KvBackupTest {
                 }
                 store.compact(150);
                 store.store().compacted(150).join();
-                write(backup);
+                writeBackup(backup);
             }
         }
 
-        assertThat(keys().size()).isEqualTo(100);
-        assertThat(texts("meta")).doesNotContainKey("finishedCompactRev");
+        assertThat(readKeyBucket().size()).isEqualTo(100);
+        assertThat(readBucketAsText("meta")).doesNotContainKey("finishedCompactRev");
     }
 
     @Test
-    void it_has_the_leases_in_the_order_of_their_bytes() throws IOException {
+    void backup_contains_all_leases_in_etcd_encoding() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             for (long id : new long[] {-1, Long.MIN_VALUE, 3, Long.MAX_VALUE, 1}) {
                 store.apply(
@@ -193,11 +193,11 @@ class KvBackupTest {
                                     LeaseCheckpoint.newBuilder().setID(3).setRemainingTTL(20))
                             .build());
             try (KvBackup backup = store.store().backup(MEMBERS, BLOB_BYTES)) {
-                write(backup);
+                writeBackup(backup);
             }
         }
 
-        assertThat(hex("lease"))
+        assertThat(readBucketAsHex("lease"))
                 .hasSize(5)
                 .containsEntry("0000000000000001", "0801103c")
                 .containsEntry("0000000000000003", "0803103c1814")
@@ -205,7 +205,7 @@ class KvBackupTest {
     }
 
     @Test
-    void it_has_all_that_an_etcd_looks_for() throws IOException {
+    void backup_contains_all_buckets_and_metadata_that_etcd_requires() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             store.put("a", "1");
             store.put("a", "2");
@@ -216,7 +216,7 @@ class KvBackupTest {
                             .setAddRole(AuthRoleAddRequest.newBuilder().setName("reader"))
                             .build());
             try (KvBackup backup = store.store().backup(MEMBERS, BLOB_BYTES)) {
-                write(backup);
+                writeBackup(backup);
             }
         }
 
@@ -234,50 +234,52 @@ class KvBackupTest {
                             "members_removed",
                             "meta");
         }
-        assertThat(texts("auth")).containsEntry("authEnabled", "\0").containsEntry("authRevision", text(2));
-        assertThat(texts("authRoles")).containsOnlyKeys("reader");
-        assertThat(texts("members"))
+        assertThat(readBucketAsText("auth"))
+                .containsEntry("authEnabled", "\0")
+                .containsEntry("authRevision", encodeLong(2));
+        assertThat(readBucketAsText("authRoles")).containsOnlyKeys("reader");
+        assertThat(readBucketAsText("members"))
                 .containsExactly(
                         Map.entry("7", "{\"id\":7,\"peerURLs\":[\"http://127.0.0.1:2381\"],\"isLearner\":true}"),
                         Map.entry(
                                 "8e9e05c52164694d",
                                 "{\"id\":10276657743932975437,\"peerURLs\":[\"http://127.0.0.1:2380\"],"
                                         + "\"name\":\"n\\\"0\",\"clientURLs\":[\"http://127.0.0.1:2379\"]}"));
-        assertThat(texts("meta"))
+        assertThat(readBucketAsText("meta"))
                 .containsEntry("confState", "{\"voters\":[10276657743932975437],\"learners\":[7],\"auto_leave\":false}")
-                .containsEntry("consistent_index", text(4))
-                .containsEntry("term", text(1))
+                .containsEntry("consistent_index", encodeLong(4))
+                .containsEntry("term", encodeLong(1))
                 .containsEntry("storageVersion", "3.6.0")
-                .containsEntry("finishedCompactRev", text(2) + "_" + text(0))
-                .containsEntry("scheduledCompactRev", text(2) + "_" + text(0));
+                .containsEntry("finishedCompactRev", encodeLong(2) + "_" + encodeLong(0))
+                .containsEntry("scheduledCompactRev", encodeLong(2) + "_" + encodeLong(0));
     }
 
-    private static String text(long number) {
+    private static String encodeLong(long number) {
         return new String(ByteBuffer.allocate(8).putLong(number).array(), US_ASCII);
     }
 
     @Test
-    void one_that_nobody_wants_any_more_ends() throws IOException {
+    void closed_backup_returns_no_more_data() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             for (int i = 0; i < 100; i++) {
                 store.put("key" + i, "x".repeat(10_000));
             }
             KvBackup unmeasured = store.store().backup(MEMBERS, BLOB_BYTES);
             unmeasured.close();
-            KvBackup begun = store.store().backup(MEMBERS, BLOB_BYTES);
-            measure(begun);
-            List<byte[]> first = begun.next();
-            begun.close();
-            begun.close();
+            KvBackup started = store.store().backup(MEMBERS, BLOB_BYTES);
+            measureBackupSize(started);
+            List<byte[]> first = started.next();
+            started.close();
+            started.close();
 
             assertThat(unmeasured.measure()).isFalse();
             assertThat(first).isNotEmpty().allMatch(blob -> blob.length == BLOB_BYTES);
-            assertThat(begun.next()).isEmpty();
+            assertThat(started.next()).isEmpty();
         }
     }
 
     @Test
-    void a_store_that_is_replaced_meanwhile_stays_until_it_is_written() throws IOException {
+    void open_backup_keeps_the_old_database_after_a_snapshot_restore() throws IOException {
         Path kv = directory.resolve("kv");
         try (TestStore store = new TestStore(kv)) {
             byte[] empty = store.snapshot();
@@ -285,16 +287,16 @@ class KvBackupTest {
             KvBackup backup = store.store().backup(MEMBERS, BLOB_BYTES);
             store.restore(empty, store.index());
 
-            write(backup);
-            assertThat(keys().size()).isEqualTo(1);
-            assertThat(databases(kv)).hasSize(2);
+            writeBackup(backup);
+            assertThat(readKeyBucket().size()).isEqualTo(1);
+            assertThat(databaseDirectories(kv)).hasSize(2);
             backup.close();
 
-            assertThat(databases(kv)).hasSize(1);
+            assertThat(databaseDirectories(kv)).hasSize(1);
         }
     }
 
-    private static List<Path> databases(Path kv) throws IOException {
+    private static List<Path> databaseDirectories(Path kv) throws IOException {
         try (Stream<Path> files = Files.list(kv)) {
             return files.filter(Files::isDirectory).toList();
         }

@@ -43,12 +43,12 @@ class KvRestoreTest {
     private Path restored;
 
     @BeforeEach
-    void nameFiles() {
+    void initPaths() {
         file = directory.resolve("backup.db");
         restored = directory.resolve("restored");
     }
 
-    private void save(TestStore store) throws IOException {
+    private void saveBackup(TestStore store) throws IOException {
         try (KvBackup backup = store.store().backup(List.of(), 32 << 10);
                 OutputStream out = Files.newOutputStream(file)) {
             backup.writeTo(out);
@@ -57,7 +57,7 @@ class KvRestoreTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void it_has_every_revision_that_the_backup_has_up_to_the_one_that_is_wanted(long seed) throws IOException {
+    void restore_keeps_all_revisions_up_to_the_target_revision(long seed) throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             Random random = new Random(seed);
             RandomRequests requests = new RandomRequests(random, true);
@@ -77,30 +77,30 @@ class KvRestoreTest {
                 }
             }
             long newest = store.store().currentRevision();
-            long wanted = seed % 2 == 0 ? newest : newest - random.nextInt((int) (newest - compacted));
-            save(store);
+            long targetRevision = seed % 2 == 0 ? newest : newest - random.nextInt((int) (newest - compacted));
+            saveBackup(store);
 
-            KvRestore.restore(file, upTo(seed % 2 == 0 ? 0 : wanted), restored);
+            KvRestore.restore(file, restoreOptionsUpTo(seed % 2 == 0 ? 0 : targetRevision), restored);
 
             try (TestStore copy = new TestStore(restored)) {
-                assertThat(copy.store().currentRevision()).isEqualTo(wanted);
-                for (long revision = compacted; revision <= wanted; revision++) {
+                assertThat(copy.store().currentRevision()).isEqualTo(targetRevision);
+                for (long revision = compacted; revision <= targetRevision; revision++) {
                     assertThat(copy.store().hashKv(revision).body())
                             .as("revision %s", revision)
                             .isEqualTo(store.store().hashKv(revision).body());
                 }
-                assertThat(all(copy, 0)).isEqualTo(all(store, wanted));
+                assertThat(allKeysAt(copy, 0)).isEqualTo(allKeysAt(store, targetRevision));
                 copy.put("a", "later");
-                assertThat(copy.store().currentRevision()).isEqualTo(wanted + 1);
+                assertThat(copy.store().currentRevision()).isEqualTo(targetRevision + 1);
             }
         }
     }
 
-    private static KvRestore.Terms upTo(long revision) {
+    private static KvRestore.Terms restoreOptionsUpTo(long revision) {
         return new KvRestore.Terms(revision, 0, true);
     }
 
-    private static List<?> all(TestStore store, long revision) {
+    private static List<?> allKeysAt(TestStore store, long revision) {
         ByteString zero = TestStore.bytes("\0");
         return store.range(
                         RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).setRevision(revision))
@@ -108,7 +108,7 @@ class KvRestoreTest {
     }
 
     @Test
-    void keys_end_with_their_leases_and_one_that_was_gone_again_has_a_minute() throws IOException {
+    void restore_keeps_leases_and_recreates_a_revoked_lease_with_a_ttl_of_one_minute() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             for (long id = 1; id < 3; id++) {
                 store.apply(
@@ -118,17 +118,17 @@ class KvRestoreTest {
                         .setKey(TestStore.bytes("key" + id))
                         .setLease(id));
             }
-            long then = store.store().currentRevision();
+            long targetRevision = store.store().currentRevision();
             revoke(store, 2);
-            save(store);
+            saveBackup(store);
 
-            KvRestore.restore(file, upTo(then), restored);
+            KvRestore.restore(file, restoreOptionsUpTo(targetRevision), restored);
 
             try (TestStore copy = new TestStore(restored)) {
                 assertThat(copy.store().lease(1)).contains(new Lease(1, 600, 0));
                 assertThat(copy.store().lease(2)).contains(new Lease(2, 60, 0));
                 revoke(copy, 2);
-                assertThat(all(copy, 0)).hasSize(1);
+                assertThat(allKeysAt(copy, 0)).hasSize(1);
             }
         }
     }
@@ -140,13 +140,13 @@ class KvRestoreTest {
     }
 
     @Test
-    void revisions_go_on_behind_the_last_one_even_if_nothing_is_left_of_it() throws IOException {
+    void restore_keeps_the_current_revision_when_it_is_a_compacted_deletion() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             store.put("a", "1");
             store.put("b", "1");
             store.delete(DeleteRangeRequest.newBuilder().setKey(TestStore.bytes("b")));
             store.compact(4);
-            save(store);
+            saveBackup(store);
         }
 
         KvRestore.restore(file, KvRestore.Terms.EXACT, restored);
@@ -158,11 +158,11 @@ class KvRestoreTest {
     }
 
     @Test
-    void whoever_knows_a_revision_that_was_skipped_has_to_begin_anew() throws IOException {
+    void revisions_skipped_by_a_restore_are_reported_as_compacted() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             store.put("a", "1");
             store.put("a", "2");
-            save(store);
+            saveBackup(store);
             KvRestore.restore(file, new KvRestore.Terms(0, 100, true), restored);
 
             try (TestStore copy = new TestStore(restored)) {
@@ -198,7 +198,7 @@ class KvRestoreTest {
     }
 
     @Test
-    void restored_store_has_the_supported_level_its_usage_and_no_token_key() throws IOException {
+    void restore_sets_the_feature_level_recomputes_usage_and_clears_the_token_key() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             store.put("@sys/registry/instances/a", "{}");
             ChangeAuthRequest.Builder change = ChangeAuthRequest.newBuilder();
@@ -208,7 +208,7 @@ class KvRestoreTest {
             store.apply(KvCommand.Kind.AUTH, change.build());
             change.getEnableBuilder().setTokenKey(TestStore.bytes("old"));
             store.apply(KvCommand.Kind.AUTH, change.build());
-            save(store);
+            saveBackup(store);
         }
 
         KvRestore.restore(file, KvRestore.Terms.EXACT, restored);
@@ -226,7 +226,7 @@ class KvRestoreTest {
     @Test
     void backup_of_a_higher_feature_level_is_rejected() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
-            save(store);
+            saveBackup(store);
         }
         byte[] bytes = Files.readAllBytes(file);
         int key = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(EtcdBuckets.FEATURE_LEVEL);
@@ -238,14 +238,14 @@ class KvRestoreTest {
     }
 
     @Test
-    void users_and_roles_are_those_of_the_backup() throws IOException {
+    void restore_keeps_roles_and_the_auth_revision() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             store.apply(
                     KvCommand.Kind.AUTH,
                     ChangeAuthRequest.newBuilder()
                             .setAddRole(AuthRoleAddRequest.newBuilder().setName("reader"))
                             .build());
-            save(store);
+            saveBackup(store);
         }
 
         KvRestore.restore(file, KvRestore.Terms.EXACT, restored);
@@ -257,17 +257,17 @@ class KvRestoreTest {
     }
 
     @Test
-    void a_backup_says_where_it_begins_and_ends_and_whether_it_is_whole() throws IOException {
+    void verify_reports_the_revision_range_and_detects_corruption() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             store.put("a", "1");
             store.put("a", "2");
             store.compact(2);
             store.delete(DeleteRangeRequest.newBuilder().setKey(TestStore.bytes("a")));
-            save(store);
+            saveBackup(store);
         }
 
         assertThat(KvRestore.verify(file)).isEqualTo(new KvRestore.Content(2, 4));
-        assertThatThrownBy(() -> KvRestore.restore(file, upTo(5), restored))
+        assertThatThrownBy(() -> KvRestore.restore(file, restoreOptionsUpTo(5), restored))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("does not contain revision 5: its latest revision is 4");
         byte[] bytes = Files.readAllBytes(file);
@@ -279,18 +279,18 @@ class KvRestoreTest {
     }
 
     @Test
-    void lease_keeps_its_owner() throws IOException {
+    void restored_lease_keeps_its_owner() throws IOException {
         Lease owned = new Lease(7, 600, 0, "zoë");
         KvDatabase db =
                 KvDatabase.open(Directories.open(directory.resolve("kv")).current(), KvOptions.defaults());
         StoreWriter writer = new StoreWriter(db, KvOptions.defaults());
         writer.leases().put(owned);
-        writer.committed().release();
+        writer.committedView().release();
         writer.commit().release();
         db.flush(true);
         db.release();
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
-            save(store);
+            saveBackup(store);
         }
         KvRestore.restore(file, KvRestore.Terms.EXACT, restored);
         try (TestStore copy = new TestStore(restored)) {
@@ -299,11 +299,11 @@ class KvRestoreTest {
     }
 
     @Test
-    void first_command_with_a_time_extends_the_skipped_revisions_once() throws IOException {
+    void first_timestamped_command_after_a_restore_skips_revisions_once() throws IOException {
         long millis = 1_800_000_000_000L;
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             store.put("a", "1");
-            save(store);
+            saveBackup(store);
         }
         KvRestore.restore(file, new KvRestore.Terms(0, 100, true, true), restored);
         KvStateMachine machine = KvStateMachine.open(restored, KvOptions.defaults());
@@ -312,8 +312,8 @@ class KvRestoreTest {
             assertThat(store.awaitsRevisionSkip()).isTrue();
             assertThat(store.currentRevision()).isEqualTo(102);
 
-            assertThat(putAt(machine, 1, millis).revision()).isEqualTo(millis * 1_000 + 1);
-            assertThat(putAt(machine, 2, millis + 5).revision()).isEqualTo(millis * 1_000 + 2);
+            assertThat(putAtTime(machine, 1, millis).revision()).isEqualTo(millis * 1_000 + 1);
+            assertThat(putAtTime(machine, 2, millis + 5).revision()).isEqualTo(millis * 1_000 + 2);
 
             assertThat(store.restoredRevision()).isEqualTo(millis * 1_000);
             assertThat(store.changes(KeyRange.of(new byte[] {'a'}), 50, false, event -> {})
@@ -330,7 +330,7 @@ class KvRestoreTest {
         }
     }
 
-    private static KvResult putAt(KvStateMachine machine, long index, long clockMillis) {
+    private static KvResult putAtTime(KvStateMachine machine, long index, long clockMillis) {
         PutRequest put = PutRequest.newBuilder().setKey(TestStore.bytes("a")).build();
         KvCommand.Origin origin = new KvCommand.Origin(0, clockMillis, "", 0);
         return machine.apply(new Command(index, 1, KvCommand.encode(KvCommand.Kind.PUT, origin, put), true));

@@ -55,7 +55,7 @@ class KvStateMachineTest {
     @Nested
     class Revisions {
         @Test
-        void start_at_one_and_rise_with_every_put() {
+        void revision_starts_at_one_and_increases_with_every_put() {
             assertThat(store.store().currentRevision()).isEqualTo(1);
 
             PutResponse first = store.put("a", "1");
@@ -73,32 +73,32 @@ class KvStateMachineTest {
         }
 
         @Test
-        void stay_where_they_are_when_nothing_is_deleted() {
+        void deleting_a_missing_key_does_not_increase_the_revision() {
             store.put("a", "1");
 
-            DeleteRangeResponse answer =
+            DeleteRangeResponse response =
                     store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("b")));
 
-            assertThat(answer.getDeleted()).isZero();
-            assertThat(answer.getHeader().getRevision()).isEqualTo(2);
+            assertThat(response.getDeleted()).isZero();
+            assertThat(response.getHeader().getRevision()).isEqualTo(2);
             assertThat(store.store().appliedIndex()).isEqualTo(2);
         }
 
         @Test
-        void are_shared_by_all_changes_of_a_transaction() {
-            TxnResponse answer = store.txn(TxnRequest.newBuilder()
+        void all_changes_of_a_transaction_share_one_revision() {
+            TxnResponse response = store.txn(TxnRequest.newBuilder()
                     .addSuccess(put("a", "1"))
                     .addSuccess(put("b", "2"))
                     .addSuccess(range("a", "c")));
 
-            assertThat(answer.getHeader().getRevision()).isEqualTo(2);
-            assertThat(answer.getResponses(2).getResponseRange().getKvsList())
+            assertThat(response.getHeader().getRevision()).isEqualTo(2);
+            assertThat(response.getResponses(2).getResponseRange().getKvsList())
                     .extracting(KeyValue::getModRevision)
                     .containsExactly(2L, 2L);
         }
 
         @Test
-        void begin_a_new_life_of_a_key_after_its_deletion() {
+        void recreated_key_gets_a_new_create_revision_and_version_one() {
             store.put("a", "1");
             store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("a")));
             store.put("a", "3");
@@ -110,7 +110,7 @@ class KvStateMachineTest {
         }
 
         @Test
-        void of_the_past_can_be_read() {
+        void past_revisions_can_be_read() {
             store.put("a", "1");
             store.put("a", "2");
             store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("a")));
@@ -123,9 +123,9 @@ class KvStateMachineTest {
     }
 
     @Nested
-    class ATransaction {
+    class Transactions {
         @Test
-        void takes_the_branch_that_its_compares_choose() {
+        void transaction_executes_the_branch_selected_by_its_comparisons() {
             store.put("a", "1");
             Compare compare = Compare.newBuilder()
                     .setKey(bytes("a"))
@@ -148,8 +148,8 @@ class KvStateMachineTest {
         }
 
         @Test
-        void that_fails_changes_nothing() {
-            KvResult answer = store.apply(
+        void failed_transaction_changes_nothing() {
+            KvResult response = store.apply(
                     KvCommand.Kind.TXN,
                     TxnRequest.newBuilder()
                             .addSuccess(put("a", "1"))
@@ -159,13 +159,13 @@ class KvStateMachineTest {
                                             .setRevision(9)))
                             .build());
 
-            assertThat(answer.error()).isEqualTo(KvError.FUTURE_REVISION);
+            assertThat(response.error()).isEqualTo(KvError.FUTURE_REVISION);
             assertThat(store.store().currentRevision()).isEqualTo(1);
             assertThat(store.get("a").getCount()).isZero();
         }
 
         @Test
-        void reads_the_past_that_its_own_batch_made() {
+        void transaction_can_read_a_past_revision_written_in_the_same_batch() {
             TxnRequest txn = TxnRequest.newBuilder()
                     .addSuccess(RequestOp.newBuilder()
                             .setRequestRange(
@@ -173,22 +173,22 @@ class KvStateMachineTest {
                     .addSuccess(put("b", "x"))
                     .build();
 
-            List<KvResult> answers = store.applyAll(List.of(
+            List<KvResult> responses = store.applyAll(List.of(
                     store.command(KvCommand.Kind.PUT, putRequest("a", "1")),
                     store.command(KvCommand.Kind.PUT, putRequest("a", "2")),
                     store.command(KvCommand.Kind.TXN, txn)));
 
-            TxnResponse answer = answers.get(2).toMessage(TestStore.HEADER, TxnResponse.parser());
-            assertThat(answer.getResponses(0).getResponseRange().getKvs(0).getValue())
+            TxnResponse response = responses.get(2).toMessage(TestStore.HEADER, TxnResponse.parser());
+            assertThat(response.getResponses(0).getResponseRange().getKvs(0).getValue())
                     .isEqualTo(bytes("1"));
-            assertThat(answer.getHeader().getRevision()).isEqualTo(4);
+            assertThat(response.getHeader().getRevision()).isEqualTo(4);
         }
     }
 
     @Nested
-    class ACompaction {
+    class Compaction {
         @Test
-        void forbids_what_is_older_and_leaves_what_is_live() {
+        void compaction_makes_older_revisions_unreadable_and_keeps_current_values() {
             store.put("a", "1");
             store.put("a", "2");
             store.put("b", "3");
@@ -196,7 +196,7 @@ class KvStateMachineTest {
             assertThat(store.compact(3).isError()).isFalse();
             store.store().compacted(3).join();
 
-            assertThat(store.store().range(at("a", 2)).error()).isEqualTo(KvError.COMPACTED);
+            assertThat(store.store().range(rangeAtRevision("a", 2)).error()).isEqualTo(KvError.COMPACTED);
             assertThat(valueAt("a", 3)).containsExactly("2");
             assertThat(store.get("b").getCount()).isEqualTo(1);
             assertThat(store.compact(3).error()).isEqualTo(KvError.COMPACTED);
@@ -204,7 +204,7 @@ class KvStateMachineTest {
         }
 
         @Test
-        void to_zero_succeeds_once_on_a_fresh_store() {
+        void compaction_at_revision_zero_succeeds_once_on_a_new_store() {
             assertThat(store.compact(0).isError()).isFalse();
             assertThat(store.compact(0).error()).isEqualTo(KvError.COMPACTED);
         }
@@ -213,9 +213,9 @@ class KvStateMachineTest {
     @Nested
     class Alarms {
         @Test
-        void for_space_refuse_puts_until_they_are_lowered() {
-            AlarmResponse raised = alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.NOSPACE);
-            KvResult refused = store.apply(KvCommand.Kind.PUT, putRequest("a", "1"));
+        void nospace_alarm_rejects_puts_until_it_is_cleared() {
+            AlarmResponse raised = applyAlarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.NOSPACE);
+            KvResult rejected = store.apply(KvCommand.Kind.PUT, putRequest("a", "1"));
             KvResult deletion = store.apply(
                     KvCommand.Kind.DELETE_RANGE,
                     DeleteRangeRequest.newBuilder().setKey(bytes("a")).build());
@@ -225,17 +225,17 @@ class KvStateMachineTest {
                             .setMemberID(7)
                             .setAlarm(AlarmType.NOSPACE)
                             .build());
-            assertThat(refused.error()).isEqualTo(KvError.NO_SPACE);
+            assertThat(rejected.error()).isEqualTo(KvError.NO_SPACE);
             assertThat(deletion.isError()).isFalse();
             store.reopen();
             assertThat(store.store().alarms()).hasSize(1);
 
-            alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE);
+            applyAlarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE);
 
             assertThat(store.put("a", "1").getHeader().getRevision()).isEqualTo(2);
         }
 
-        private AlarmResponse alarm(AlarmRequest.AlarmAction action, AlarmType type) {
+        private AlarmResponse applyAlarm(AlarmRequest.AlarmAction action, AlarmType type) {
             AlarmRequest request = AlarmRequest.newBuilder()
                     .setAction(action)
                     .setAlarm(type)
@@ -248,7 +248,7 @@ class KvStateMachineTest {
     @Nested
     class Recovery {
         @Test
-        void after_a_stop_finds_everything() {
+        void clean_restart_preserves_all_state() {
             store.put("a", "1");
             store.put("b", "2");
             long hash = store.store().hash();
@@ -262,7 +262,7 @@ class KvStateMachineTest {
         }
 
         @Test
-        void skips_entries_that_are_applied_already() {
+        void already_applied_entries_are_skipped() {
             Command command = store.command(KvCommand.Kind.PUT, putRequest("a", "1"));
             store.applyAll(List.of(command));
 
@@ -272,7 +272,7 @@ class KvStateMachineTest {
         }
 
         @Test
-        void knows_what_a_crash_would_leave() {
+        void durable_index_advances_only_after_a_flush() {
             store.put("a", "1");
             assertThat(store.machine().durableIndex()).isZero();
 
@@ -283,9 +283,9 @@ class KvStateMachineTest {
     }
 
     @Nested
-    class ASnapshot {
+    class Snapshots {
         @Test
-        void makes_another_store_equal() throws IOException {
+        void restoring_a_snapshot_produces_an_identical_store() throws IOException {
             for (int i = 0; i < 1000; i++) {
                 store.put("key" + i % 300, "x".repeat(i * 3));
             }
@@ -300,7 +300,8 @@ class KvStateMachineTest {
                 assertThat(other.machine().durableIndex()).isEqualTo(1010);
                 assertThat(other.store().currentRevision()).isEqualTo(1001);
                 assertThat(other.get("rubbish").getCount()).isZero();
-                assertThat(other.range(all().setCountOnly(true)).getCount()).isEqualTo(300);
+                assertThat(other.range(allKeysRequest().setCountOnly(true)).getCount())
+                        .isEqualTo(300);
                 other.put("later", "1");
                 assertThat(other.store().hash()).isEqualTo(store.store().hash());
                 other.reopen();
@@ -309,7 +310,7 @@ class KvStateMachineTest {
         }
 
         @Test
-        void includes_the_command_that_started_an_automatic_flush() throws IOException {
+        void snapshot_includes_the_command_that_triggered_an_automatic_flush() throws IOException {
             KvOptions small = new KvOptions(1 << 20, 1 << 20, 1 << 20, 1000, 1);
             try (TestStore leader = new TestStore(directory.resolve("leader"), small)) {
                 for (int round = 0; round < 10; round++) {
@@ -329,7 +330,7 @@ class KvStateMachineTest {
         }
 
         @Test
-        void that_is_damaged_is_refused_and_the_old_state_stays() throws IOException {
+        void corrupt_snapshot_is_rejected_and_the_store_is_unchanged() throws IOException {
             store.put("a", "1");
             byte[] snapshot = store.snapshot();
             snapshot[snapshot.length / 2] ^= 1;
@@ -343,7 +344,7 @@ class KvStateMachineTest {
         }
 
         @Test
-        void leaves_no_files_behind() throws IOException {
+        void snapshot_and_restore_leave_no_temporary_files() throws IOException {
             store.put("a", "1");
             store.restore(store.snapshot(), 1);
             store.snapshot();
@@ -356,7 +357,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void a_command_that_is_none_has_a_result_too() {
+    void malformed_command_returns_an_error_and_advances_the_applied_index() {
         Command command = new Command(1, 1, ByteBuffer.wrap(new byte[] {1, 9, 9}), true);
 
         assertThat(store.machine().apply(command).error()).isEqualTo(KvError.MALFORMED_COMMAND);
@@ -364,29 +365,29 @@ class KvStateMachineTest {
     }
 
     @Test
-    void reading_after_the_end_is_refused() {
-        KvStore reading = store.store();
+    void reading_from_a_closed_store_fails() {
+        KvStore reader = store.store();
         store.close();
 
-        assertThatIllegalStateException().isThrownBy(reading::currentRevision);
+        assertThatIllegalStateException().isThrownBy(reader::currentRevision);
     }
 
     private List<String> valueAt(String key, long revision) {
-        RangeResponse answer =
-                store.store().range(at(key, revision)).toMessage(TestStore.HEADER, RangeResponse.parser());
-        return answer.getKvsList().stream()
+        RangeResponse response =
+                store.store().range(rangeAtRevision(key, revision)).toMessage(TestStore.HEADER, RangeResponse.parser());
+        return response.getKvsList().stream()
                 .map(kv -> kv.getValue().toStringUtf8())
                 .toList();
     }
 
-    private static RangeRequest at(String key, long revision) {
+    private static RangeRequest rangeAtRevision(String key, long revision) {
         return RangeRequest.newBuilder()
                 .setKey(bytes(key))
                 .setRevision(revision)
                 .build();
     }
 
-    private static RangeRequest.Builder all() {
+    private static RangeRequest.Builder allKeysRequest() {
         return RangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
     }
 

@@ -37,7 +37,7 @@ class LaggingStoreLeaseTest {
             int lagging, boolean renews, @TempDir Path directory) {
         try (FakeCluster cluster = new FakeCluster(directory)) {
             cluster.elect(1);
-            cluster.get(cluster.member(3).propose(KvCommand.encode(Kind.LEASE_GRANT, Origin.NONE, GRANT)));
+            cluster.awaitResult(cluster.member(3).propose(KvCommand.encode(Kind.LEASE_GRANT, Origin.NONE, GRANT)));
             commitWithoutApplyingOn(
                     cluster,
                     lagging,
@@ -49,16 +49,16 @@ class LaggingStoreLeaseTest {
 
     private static void commitWithoutApplyingOn(FakeCluster cluster, int lagging, Kind kind, MessageLite request) {
         // Let the leader's first read barrier finish, because a barrier ends the lag.
-        cluster.pass(Duration.ofMillis(10));
+        cluster.advanceTime(Duration.ofMillis(10));
         cluster.member(lagging).appliesLate = true;
-        cluster.get(cluster.member(3).propose(KvCommand.encode(kind, Origin.NONE, request)));
+        cluster.awaitResult(cluster.member(3).propose(KvCommand.encode(kind, Origin.NONE, request)));
         assertThat(cluster.member(lagging).machine.store().appliedIndex()).isEqualTo(cluster.log.size() - 1L);
     }
 
     private static long requestGrantedTtl(FakeCluster cluster, int member, boolean renews) {
         LeaseKeeper keeper = cluster.member(member).keeper;
         return renews
-                ? cluster.get(keeper.renew(LEASE))
-                : cluster.get(keeper.timeToLive(LEASE)).grantedSeconds();
+                ? cluster.awaitResult(keeper.renew(LEASE))
+                : cluster.awaitResult(keeper.timeToLive(LEASE)).grantedSeconds();
     }
 }

@@ -45,48 +45,48 @@ class LargeCommandsTest {
         return new KvOptions(8 << 20, 1 << 20, 1 << 20, 1000, 1);
     }
 
-    private static DeleteRangeRequest.Builder everythingBelow(String prefix) {
+    private static DeleteRangeRequest.Builder deletePrefixRequest(String prefix) {
         return DeleteRangeRequest.newBuilder()
                 .setKey(bytes(prefix))
                 .setRangeEnd(ByteString.copyFrom(
                         KeyRange.ofPrefix(bytes(prefix).toByteArray()).to()));
     }
 
-    private static RequestOp op(PutRequest.Builder put) {
+    private static RequestOp toRequestOp(PutRequest.Builder put) {
         return RequestOp.newBuilder().setRequestPut(put).build();
     }
 
-    private static RequestOp op(DeleteRangeRequest.Builder delete) {
+    private static RequestOp toRequestOp(DeleteRangeRequest.Builder delete) {
         return RequestOp.newBuilder().setRequestDeleteRange(delete).build();
     }
 
-    private static RequestOp op(RangeRequest.Builder range) {
+    private static RequestOp toRequestOp(RangeRequest.Builder range) {
         return RequestOp.newBuilder().setRequestRange(range).build();
     }
 
     @Test
-    void no_command_needs_memory_for_what_it_touches() throws IOException, InterruptedException {
+    void commands_on_more_data_than_the_heap_do_not_run_out_of_memory() throws IOException, InterruptedException {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx96m",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        SmallMember.class.getName(),
+                        SmallHeapProcess.class.getName(),
                         directory.toString())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assertThat(child.waitFor()).as(said).isZero();
+        assertThat(child.waitFor()).as(output).isZero();
     }
 
     /** A child process that applies commands to more data than fits in its heap, and exits with status 0 on success. */
-    static final class SmallMember {
+    static final class SmallHeapProcess {
         private static final int LARGE_KEYS = 70;
         private static final int SMALL_KEYS = 200_000;
 
-        private SmallMember() {}
+        private SmallHeapProcess() {}
 
         public static void main(String[] arguments) {
             try (TestStore store = new TestStore(Path.of(arguments[0]), smallOptions())) {
@@ -95,31 +95,32 @@ class LargeCommandsTest {
                             .setKey(bytes("large/" + i))
                             .setValue(ByteString.copyFrom(new byte[LARGE_VALUE_BYTES])));
                 }
-                readsOfEverything(store);
-                writesOfEverything(store);
-                manySmallKeys(store);
+                readAllLargeValues(store);
+                rewriteAndDeleteLargeValues(store);
+                writeAndDeleteManySmallKeys(store);
             }
             System.exit(0);
         }
 
-        private static void readsOfEverything(TestStore store) {
+        private static void readAllLargeValues(TestStore store) {
             RangeRequest.Builder all =
                     RangeRequest.newBuilder().setKey(bytes("large/")).setRangeEnd(bytes("large0"));
-            TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(op(all)).addSuccess(op(all));
+            TxnRequest.Builder txn =
+                    TxnRequest.newBuilder().addSuccess(toRequestOp(all)).addSuccess(toRequestOp(all));
             check(store.store().txn(txn.build()).error() == KvError.RESPONSE_TOO_LARGE);
             RangeRequest.Builder newest =
                     all.clone().setSortTarget(RangeRequest.SortTarget.MOD).setSortOrder(RangeRequest.SortOrder.DESCEND);
             check(store.range(newest.clone().setLimit(1)).getCount() == LARGE_KEYS);
-            check(bytesOf(store.store().range(all.build(), 1 << 17, () -> false))
+            check(countBytes(store.store().range(all.build(), 1 << 17, () -> false))
                     > (long) LARGE_KEYS * LARGE_VALUE_BYTES);
-            check(bytesOf(store.store().range(newest.build(), 1 << 17, () -> false))
+            check(countBytes(store.store().range(newest.build(), 1 << 17, () -> false))
                     > (long) LARGE_KEYS * LARGE_VALUE_BYTES);
         }
 
-        private static void writesOfEverything(TestStore store) {
+        private static void rewriteAndDeleteLargeValues(TestStore store) {
             TxnRequest.Builder again = TxnRequest.newBuilder();
             for (int i = 0; i < LARGE_KEYS; i++) {
-                again.addSuccess(op(PutRequest.newBuilder()
+                again.addSuccess(toRequestOp(PutRequest.newBuilder()
                         .setKey(bytes("large/" + i))
                         .setIgnoreValue(true)
                         .setPrevKv(true)));
@@ -127,14 +128,14 @@ class LargeCommandsTest {
             KvResult result = store.apply(KvCommand.Kind.TXN, again.build());
             check(result.error() == KvError.DONE_RESPONSE_TOO_LARGE);
             DeleteRangeRequest delete =
-                    everythingBelow("large/").setPrevKv(true).build();
+                    deletePrefixRequest("large/").setPrevKv(true).build();
             result = store.apply(KvCommand.Kind.DELETE_RANGE, delete);
             check(result.error() == KvError.DONE_RESPONSE_TOO_LARGE);
-            check(bytesOf(store.store().deleted(delete, result.revision(), 1 << 17))
+            check(countBytes(store.store().deleted(delete, result.revision(), 1 << 17))
                     > (long) LARGE_KEYS * LARGE_VALUE_BYTES);
         }
 
-        private static void manySmallKeys(TestStore store) {
+        private static void writeAndDeleteManySmallKeys(TestStore store) {
             for (int i = 0; i < SMALL_KEYS; ) {
                 List<Command> batch = new ArrayList<>();
                 for (int end = i + 1000; i < end; i++) {
@@ -144,13 +145,13 @@ class LargeCommandsTest {
                 }
                 store.applyAll(batch);
             }
-            check(store.delete(everythingBelow("small/")).getDeleted() == SMALL_KEYS);
+            check(store.delete(deletePrefixRequest("small/")).getDeleted() == SMALL_KEYS);
             long revision = store.put("behind", "it").getHeader().getRevision();
             check(!store.compact(revision).isError());
             store.store().compacted(revision).join();
         }
 
-        private static long bytesOf(KvParts parts) {
+        private static long countBytes(KvParts parts) {
             long bytes = 0;
             try (parts) {
                 for (byte[] part = parts.next(); part.length > 0; part = parts.next()) {
@@ -161,8 +162,8 @@ class LargeCommandsTest {
             return bytes;
         }
 
-        private static void check(boolean holds) {
-            if (!holds) {
+        private static void check(boolean condition) {
+            if (!condition) {
                 new AssertionError("check failed").printStackTrace(System.out);
                 Runtime.getRuntime().halt(1);
             }
@@ -170,21 +171,21 @@ class LargeCommandsTest {
     }
 
     @Test
-    void what_a_crash_leaves_of_a_large_command_is_taken_back() {
+    void partially_written_large_command_is_rolled_back_after_a_crash() {
         long before;
         try (TestStore store = new TestStore(directory, smallOptions())) {
-            fill(store);
+            populateStore(store);
             before = store.store().hash();
         }
 
         KvDatabase db = KvDatabase.open(Directories.open(directory).current(), smallOptions());
-        StoreWriter half = new StoreWriter(db, smallOptions());
-        half.keys().beginLargeWrite();
-        half.keys().put(new byte[] {'n'}, new byte[2000], 0, 2000, 0);
-        half.keys().put(new byte[] {'k', '7'}, new byte[2000], 0, 2000, 7);
-        half.keys().delete(KeyRange.ofPrefix(new byte[] {'k'}));
+        StoreWriter uncommitted = new StoreWriter(db, smallOptions());
+        uncommitted.keys().beginLargeWrite();
+        uncommitted.keys().put(new byte[] {'n'}, new byte[2000], 0, 2000, 0);
+        uncommitted.keys().put(new byte[] {'k', '7'}, new byte[2000], 0, 2000, 7);
+        uncommitted.keys().delete(KeyRange.ofPrefix(new byte[] {'k'}));
         db.flush(true);
-        half.committed().release();
+        uncommitted.committedView().release();
         db.release();
 
         try (TestStore store = new TestStore(directory, smallOptions());
@@ -197,17 +198,18 @@ class LargeCommandsTest {
                             .getCount())
                     .isEqualTo(KEYS);
 
-            fill(other);
-            for (TestStore each : List.of(store, other)) {
-                assertThat(each.delete(everythingBelow("k1")).getDeleted()).isEqualTo(KEYS / 2);
-                each.put("k7", "new");
+            populateStore(other);
+            for (TestStore replica : List.of(store, other)) {
+                assertThat(replica.delete(deletePrefixRequest("k1")).getDeleted())
+                        .isEqualTo(KEYS / 2);
+                replica.put("k7", "new");
             }
             assertThat(store.store().hash()).isEqualTo(other.store().hash());
         }
     }
 
     @Test
-    void a_revocation_that_a_crash_has_cut_short_is_made_again_in_one_revision() {
+    void lease_revocation_interrupted_by_a_crash_is_reapplied_in_one_revision() {
         long before;
         try (TestStore store = new TestStore(directory, smallOptions())) {
             store.apply(
@@ -227,7 +229,7 @@ class LargeCommandsTest {
         assertThat(new LeaseExecutor(uncommitted, () -> {}).revoke(7).revision())
                 .isEqualTo(before + 1);
         db.flush(true);
-        uncommitted.committed().release();
+        uncommitted.committedView().release();
         db.release();
 
         try (TestStore store = new TestStore(directory, smallOptions())) {
@@ -250,7 +252,7 @@ class LargeCommandsTest {
      * Writes keys with the prefixes k1 and k2. Some values are large enough to be stored separately from their keys,
      * and some keys have several versions.
      */
-    private static void fill(TestStore store) {
+    private static void populateStore(TestStore store) {
         List<Command> puts = new ArrayList<>();
         for (int i = 0; i < KEYS + 100; i++) {
             int key = i % KEYS;
@@ -265,7 +267,7 @@ class LargeCommandsTest {
     }
 
     @Test
-    void a_command_whose_response_is_too_large_takes_effect_alike_for_those_who_wait_and_those_who_do_not() {
+    void command_with_an_oversized_response_has_the_same_effect_on_all_members() {
         try (TestStore waiting = new TestStore(directory.resolve("a"), smallOptions());
                 TestStore other = new TestStore(directory.resolve("b"), smallOptions())) {
             for (int i = 0; i < 12; i++) {
@@ -277,8 +279,8 @@ class LargeCommandsTest {
             }
             TxnRequest txn = TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder().setKey(bytes("k1")).setVersion(1))
-                    .addSuccess(op(everythingBelow("k").setPrevKv(true)))
-                    .addSuccess(op(PutRequest.newBuilder().setKey(bytes("done"))))
+                    .addSuccess(toRequestOp(deletePrefixRequest("k").setPrevKv(true)))
+                    .addSuccess(toRequestOp(PutRequest.newBuilder().setKey(bytes("done"))))
                     .build();
 
             KvResult result = waiting.apply(KvCommand.Kind.TXN, txn);
@@ -295,7 +297,7 @@ class LargeCommandsTest {
     }
 
     @Test
-    void parts_of_a_range_are_what_it_answers_as_a_whole() throws IOException {
+    void streamed_range_equals_the_unstreamed_response() throws IOException {
         Random random = new Random(1);
         RandomRequests requests = new RandomRequests(random, true);
         try (TestStore store = new TestStore(directory, smallOptions())) {
@@ -313,9 +315,9 @@ class LargeCommandsTest {
                 try (KvParts parts = store.store().range(range, 1 + random.nextInt(3000), () -> false)) {
                     assertThat(parts.isError()).isEqualTo(whole.isError());
                     if (!parts.isError()) {
-                        byte[] together = joined(parts);
-                        assertThat(together).hasSize(parts.bytes());
-                        assertThat(RangeResponse.parseFrom(together))
+                        byte[] concatenated = concatenateParts(parts);
+                        assertThat(concatenated).hasSize(parts.bytes());
+                        assertThat(RangeResponse.parseFrom(concatenated))
                                 .as("%s", range)
                                 .isEqualTo(RangeResponse.parseFrom(whole.body()));
                     }
@@ -324,7 +326,7 @@ class LargeCommandsTest {
         }
     }
 
-    private static byte[] joined(KvParts parts) {
+    private static byte[] concatenateParts(KvParts parts) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] part = parts.next(); part.length > 0; part = parts.next()) {
             all.writeBytes(part);
@@ -333,44 +335,44 @@ class LargeCommandsTest {
     }
 
     @Test
-    void a_range_that_nobody_wants_is_not_read_to_its_end() {
+    void cancelled_range_stops_reading_early() {
         try (TestStore store = new TestStore(directory, smallOptions())) {
-            fill(store);
+            populateStore(store);
             RangeRequest all = RangeRequest.newBuilder()
                     .setKey(bytes("k"))
                     .setRangeEnd(bytes("l"))
                     .build();
-            int[] looks = {0};
+            int[] cancellationChecks = {0};
 
-            try (KvParts parts = store.store().range(all, 100, () -> ++looks[0] > 2)) {
+            try (KvParts parts = store.store().range(all, 100, () -> ++cancellationChecks[0] > 2)) {
                 assertThat(parts.isError()).isTrue();
             }
-            assertThat(looks[0]).isLessThan(KEYS / 1000);
+            assertThat(cancellationChecks[0]).isLessThan(KEYS / 1000);
         }
     }
 
     @Test
-    void what_was_deleted_can_be_read_behind_the_deletion() throws IOException {
+    void previous_values_of_a_deletion_can_be_streamed_after_later_writes() throws IOException {
         try (TestStore store = new TestStore(directory, smallOptions())) {
-            fill(store);
-            DeleteRangeRequest.Builder delete = everythingBelow("k1").setPrevKv(true);
+            populateStore(store);
+            DeleteRangeRequest.Builder delete = deletePrefixRequest("k1").setPrevKv(true);
             DeleteRangeResponse whole = store.delete(delete);
             store.put("k10", "later");
 
             try (KvParts parts =
                     store.store().deleted(delete.build(), whole.getHeader().getRevision(), 5000)) {
-                assertThat(DeleteRangeResponse.parseFrom(joined(parts)))
+                assertThat(DeleteRangeResponse.parseFrom(concatenateParts(parts)))
                         .isEqualTo(whole.toBuilder().clearHeader().build());
             }
         }
     }
 
     @Test
-    void commands_that_change_nothing_become_durable_too() {
+    void durable_index_advances_for_commands_that_change_nothing() {
         try (TestStore store = new TestStore(directory, smallOptions())) {
             TxnRequest failing = TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder().setKey(bytes("k")).setVersion(1))
-                    .addSuccess(op(PutRequest.newBuilder()
+                    .addSuccess(toRequestOp(PutRequest.newBuilder()
                             .setKey(bytes("k"))
                             .setValue(ByteString.copyFrom(new byte[LARGE_VALUE_BYTES]))))
                     .build();
@@ -387,7 +389,7 @@ class LargeCommandsTest {
      * entries.
      */
     @Test
-    void a_new_store_is_on_disk_before_its_memory_tables_are_full() {
+    void new_store_flushes_before_its_memtables_are_full() {
         try (TestStore store = new TestStore(directory)) {
             for (int i = 0; i < 20_000; i++) {
                 store.put("k", "");

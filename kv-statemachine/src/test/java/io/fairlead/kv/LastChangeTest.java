@@ -52,7 +52,7 @@ class LastChangeTest {
     }
 
     @Test
-    void random_writes_and_compactions_leave_the_revision_exact() {
+    void last_change_revision_is_exact_under_random_writes_and_compactions() {
         Random random = new Random(1);
         List<String> keys = List.of("a", "a\0", "a/1", "a/2", "a/2/x", "ab", "b/1", "b/2", "c");
         Map<String, Long> changed = new HashMap<>();
@@ -70,8 +70,8 @@ class LastChangeTest {
             assertThat(lastChange(prefix(start)))
                     .as("step %d, prefix %s", step, start)
                     .isEqualTo(keys.stream()
-                            .filter(one -> one.startsWith(start))
-                            .mapToLong(one -> changed.getOrDefault(one, 0L))
+                            .filter(candidate -> candidate.startsWith(start))
+                            .mapToLong(candidate -> changed.getOrDefault(candidate, 0L))
                             .max()
                             .orElse(0));
             assertThat(lastChange(KeyRange.of(bytes(key).toByteArray()))).isEqualTo(changed.getOrDefault(key, 0L));

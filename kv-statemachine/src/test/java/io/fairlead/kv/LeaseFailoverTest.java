@@ -45,36 +45,36 @@ class LeaseFailoverTest {
 
     private void write(KvCommand.Kind kind, MessageLite request) {
         KvResult result =
-                cluster.get(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)));
+                cluster.awaitResult(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)));
         assertThat(result.isError()).isFalse();
     }
 
     private long renew(int member) {
-        return cluster.get(cluster.member(member).keeper.renew(LEASE));
+        return cluster.awaitResult(cluster.member(member).keeper.renew(LEASE));
     }
 
     /** Returns the remaining TTL in the store. A new leader would give the lease this time plus an election timeout. */
-    private long recordedSeconds() {
+    private long storedRemainingSeconds() {
         return cluster.member(3).machine.store().lease(LEASE).orElseThrow().remainingSeconds();
     }
 
-    private boolean exists() {
+    private boolean leaseExists() {
         return cluster.member(3).machine.store().lease(LEASE).isPresent();
     }
 
     private void assertExpiresAfter(long seconds) {
-        cluster.pass(Duration.ofSeconds(seconds).minusMillis(100));
-        assertThat(exists()).as("exists after %d s", seconds).isTrue();
-        cluster.pass(Duration.ofSeconds(3));
-        assertThat(exists()).as("exists 3 s later").isFalse();
+        cluster.advanceTime(Duration.ofSeconds(seconds).minusMillis(100));
+        assertThat(leaseExists()).as("exists after %d s", seconds).isTrue();
+        cluster.advanceTime(Duration.ofSeconds(3));
+        assertThat(leaseExists()).as("exists 3 s later").isFalse();
     }
 
     /** Half of the TTL remains, so the new leader does not write a lease checkpoint of its own. */
     @ParameterizedTest(name = "after a restart of all members: {0}")
     @ValueSource(booleans = {false, true})
     void renewal_clears_the_checkpoint_of_an_earlier_leader(boolean restart) {
-        cluster.pass(Duration.ofSeconds(31));
-        assertThat(recordedSeconds()).isEqualTo(30);
+        cluster.advanceTime(Duration.ofSeconds(31));
+        assertThat(storedRemainingSeconds()).isEqualTo(30);
         if (restart) {
             cluster.members.forEach(FakeCluster.Member::restart);
         }
@@ -82,44 +82,44 @@ class LeaseFailoverTest {
 
         assertThat(renew(2)).isEqualTo(TTL);
 
-        assertThat(recordedSeconds()).isEqualTo(TTL);
+        assertThat(storedRemainingSeconds()).isEqualTo(TTL);
         cluster.elect(3);
         assertExpiresAfter(TTL);
     }
 
     @Test
     void renewal_is_not_acknowledged_if_the_checkpoint_cannot_be_cleared() {
-        cluster.pass(Duration.ofSeconds(31));
-        cluster.get(cluster.member(1).keeper.timeToLive(LEASE)); // A quorum has now confirmed the leader.
-        cluster.member(1).cutOff();
+        cluster.advanceTime(Duration.ofSeconds(31));
+        cluster.awaitResult(cluster.member(1).keeper.timeToLive(LEASE)); // A quorum has now confirmed the leader.
+        cluster.member(1).isolate();
 
         CompletionStage<Long> renewal = cluster.member(1).keeper.renew(LEASE);
-        cluster.pass(FakeCluster.REQUEST_TIMEOUT.multipliedBy(2));
+        cluster.advanceTime(FakeCluster.REQUEST_TIMEOUT.multipliedBy(2));
 
         assertThat(renewal).isCompletedExceptionally();
-        assertThat(recordedSeconds()).isEqualTo(30);
+        assertThat(storedRemainingSeconds()).isEqualTo(30);
     }
 
     @Test
     void renewal_is_not_acknowledged_by_a_leader_whose_term_ends_before_it_clears_the_checkpoint() {
-        cluster.pass(Duration.ofSeconds(31));
-        cluster.get(cluster.member(1).keeper.timeToLive(LEASE));
+        cluster.advanceTime(Duration.ofSeconds(31));
+        cluster.awaitResult(cluster.member(1).keeper.timeToLive(LEASE));
         CompletionStage<Long> renewal = cluster.member(1).keeper.renew(LEASE);
-        cluster.pass(Duration.ZERO);
+        cluster.advanceTime(Duration.ZERO);
 
         cluster.elect(2);
 
-        assertThat(cluster.get(renewal)).isEqualTo(TTL);
-        assertThat(recordedSeconds()).isEqualTo(TTL);
+        assertThat(cluster.awaitResult(renewal)).isEqualTo(TTL);
+        assertThat(storedRemainingSeconds()).isEqualTo(TTL);
     }
 
     @Test
     void only_the_first_renewal_after_a_checkpoint_writes_to_the_log() {
-        cluster.pass(Duration.ofSeconds(31));
+        cluster.advanceTime(Duration.ofSeconds(31));
         renew(2);
         int entries = cluster.log.size();
 
-        cluster.pass(Duration.ofSeconds(20));
+        cluster.advanceTime(Duration.ofSeconds(20));
         renew(2);
 
         assertThat(cluster.log).hasSize(entries);
@@ -127,24 +127,26 @@ class LeaseFailoverTest {
 
     @Test
     void lease_is_checkpointed_again_after_its_checkpoint_was_cleared() {
-        cluster.pass(Duration.ofSeconds(58));
+        cluster.advanceTime(Duration.ofSeconds(58));
         renew(2);
 
-        cluster.pass(Duration.ofSeconds(31));
+        cluster.advanceTime(Duration.ofSeconds(31));
 
-        assertThat(recordedSeconds()).isEqualTo(30);
+        assertThat(storedRemainingSeconds()).isEqualTo(30);
     }
 
     @Test
-    void leader_that_stops_checkpoints_only_idle_leases_and_never_shortens_them() {
-        cluster.pass(Duration.ofMillis(25_500));
+    void stopping_leader_checkpoints_only_idle_leases_and_never_shortens_them() {
+        cluster.advanceTime(Duration.ofMillis(25_500));
         grant(8, TTL);
 
-        assertThat(cluster.get(cluster.member(2).keeper.prepareToLeave())).isFalse();
-        assertThat(recordedSeconds()).isEqualTo(TTL);
-        assertThat(cluster.get(cluster.member(1).keeper.prepareToLeave())).isTrue();
+        assertThat(cluster.awaitResult(cluster.member(2).keeper.prepareToLeave()))
+                .isFalse();
+        assertThat(storedRemainingSeconds()).isEqualTo(TTL);
+        assertThat(cluster.awaitResult(cluster.member(1).keeper.prepareToLeave()))
+                .isTrue();
 
-        assertThat(recordedSeconds()).isEqualTo(35);
+        assertThat(storedRemainingSeconds()).isEqualTo(35);
         assertThat(cluster.member(3).machine.store().lease(8).orElseThrow().remainingSeconds())
                 .isEqualTo(TTL);
         cluster.elect(2);
@@ -153,7 +155,7 @@ class LeaseFailoverTest {
 
     @Test
     void lease_that_is_granted_again_under_the_same_id_has_its_new_time_to_live() {
-        cluster.pass(Duration.ofSeconds(58));
+        cluster.advanceTime(Duration.ofSeconds(58));
         write(
                 KvCommand.Kind.LEASE_REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(LEASE).build());
@@ -165,17 +167,17 @@ class LeaseFailoverTest {
 
     @Test
     void asking_for_the_time_to_live_does_not_renew_the_lease() {
-        cluster.pass(Duration.ofSeconds(20));
+        cluster.advanceTime(Duration.ofSeconds(20));
 
-        cluster.get(cluster.member(2).keeper.timeToLive(LEASE));
+        cluster.awaitResult(cluster.member(2).keeper.timeToLive(LEASE));
 
         assertExpiresAfter(TTL - 20);
     }
 
     @Test
-    void member_that_leads_again_does_not_use_its_timers_from_the_earlier_term() {
+    void reelected_leader_discards_lease_timers_from_its_earlier_term() {
         cluster.elect(2);
-        cluster.pass(Duration.ofSeconds(25));
+        cluster.advanceTime(Duration.ofSeconds(25));
         renew(3);
 
         cluster.elect(1);
@@ -184,16 +186,16 @@ class LeaseFailoverTest {
     }
 
     @Test
-    void lease_expires_although_the_first_attempt_to_write_that_failed() {
-        cluster.pass(Duration.ofSeconds(TTL - 1));
-        cluster.member(1).cutOff();
-        cluster.pass(Duration.ofSeconds(3));
-        assertThat(exists()).isTrue();
+    void lease_expiry_is_retried_after_a_failed_proposal() {
+        cluster.advanceTime(Duration.ofSeconds(TTL - 1));
+        cluster.member(1).isolate();
+        cluster.advanceTime(Duration.ofSeconds(3));
+        assertThat(leaseExists()).isTrue();
 
-        cluster.member(1).heal();
-        cluster.pass(FakeCluster.REQUEST_TIMEOUT.multipliedBy(2));
+        cluster.member(1).healPartition();
+        cluster.advanceTime(FakeCluster.REQUEST_TIMEOUT.multipliedBy(2));
 
-        assertThat(exists()).isFalse();
+        assertThat(leaseExists()).isFalse();
     }
 
     /** This test uses a TTL long enough to trigger lease checkpoints, which the store simulation does not cover. */
@@ -215,29 +217,29 @@ class LeaseFailoverTest {
                     });
                 }
                 case 2, 3 -> {
-                    cluster.member(member).heal();
+                    cluster.member(member).healPartition();
                     cluster.elect(member);
                     leader = member;
                 }
                 case 4 -> {
                     var unused = cluster.member(leader).keeper.prepareToLeave();
                 }
-                case 5 -> cluster.member(member == 3 ? 1 : member).cutOff();
-                default -> cluster.members.forEach(FakeCluster.Member::heal);
+                case 5 -> cluster.member(member == 3 ? 1 : member).isolate();
+                default -> cluster.members.forEach(FakeCluster.Member::healPartition);
             }
             // A short delay lets the next step interrupt this one. A long delay brings the lease closer to expiry.
             long millis = random.nextBoolean() ? random.nextInt(4) : random.nextInt(25_000);
-            cluster.pass(Duration.ofMillis(millis));
-            if (!exists()) {
+            cluster.advanceTime(Duration.ofMillis(millis));
+            if (!leaseExists()) {
                 assertThat(cluster.time.nanoTime()).as("step %d", step).isGreaterThanOrEqualTo(promisedUntil[0]);
-                cluster.members.forEach(FakeCluster.Member::heal);
+                cluster.members.forEach(FakeCluster.Member::healPartition);
                 grant(LEASE, TTL);
             }
         }
 
         assertThat(acknowledged[0]).isGreaterThan(20);
-        cluster.members.forEach(FakeCluster.Member::heal);
-        cluster.pass(Duration.ofSeconds(TTL + 15));
-        assertThat(exists()).isFalse();
+        cluster.members.forEach(FakeCluster.Member::healPartition);
+        cluster.advanceTime(Duration.ofSeconds(TTL + 15));
+        assertThat(leaseExists()).isFalse();
     }
 }

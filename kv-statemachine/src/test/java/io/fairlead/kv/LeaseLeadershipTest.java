@@ -57,7 +57,7 @@ class LeaseLeadershipTest {
     }
 
     /** Grants the leases 1 to {@code count}. */
-    private void grant(int count, long seconds) {
+    private void grantLeases(int count, long seconds) {
         commit(
                 KvCommand.Kind.LEASE_GRANT,
                 LongStream.rangeClosed(1, count)
@@ -68,7 +68,7 @@ class LeaseLeadershipTest {
                         .toList());
     }
 
-    private void attach(long lease, int keys) {
+    private void attachKeys(long lease, int keys) {
         commit(
                 KvCommand.Kind.PUT,
                 IntStream.range(0, keys)
@@ -91,18 +91,18 @@ class LeaseLeadershipTest {
 
     private void elect(int member) {
         cluster.elect(member);
-        cluster.pass(Duration.ZERO);
+        cluster.advanceTime(Duration.ZERO);
     }
 
     private LeaseKeeper keeper(int member) {
         return cluster.member(member).keeper;
     }
 
-    private boolean exists(long lease) {
+    private boolean leaseExists(long lease) {
         return cluster.member(3).machine.store().lease(lease).isPresent();
     }
 
-    private static ByteBuffer renewalOf(long lease) {
+    private static ByteBuffer encodeRenewal(long lease) {
         return ByteBuffer.allocate(10)
                 .put((byte) 1)
                 .put((byte) 1)
@@ -113,17 +113,17 @@ class LeaseLeadershipTest {
     /** A new leader loads 1,000 leases at a time, so this test needs two batches. */
     @Test
     void new_leader_expires_all_leases_of_earlier_terms() {
-        grant(1_002, 2);
+        grantLeases(1_002, 2);
         elect(1);
 
-        cluster.pass(Duration.ofSeconds(5));
+        cluster.advanceTime(Duration.ofSeconds(5));
 
-        assertThat(LongStream.rangeClosed(1, 1_002).filter(this::exists)).isEmpty();
+        assertThat(LongStream.rangeClosed(1, 1_002).filter(this::leaseExists)).isEmpty();
     }
 
     @Test
     void idle_time_of_a_lease_that_is_not_loaded_yet_counts_from_the_election() {
-        grant(1_002, 60);
+        grantLeases(1_002, 60);
         checkpoint(1, 30);
         cluster.elect(1);
 
@@ -131,7 +131,7 @@ class LeaseLeadershipTest {
             throw new AssertionError("the lease is not idle");
         });
 
-        assertThat(cluster.get(left)).isBetween(10_000L, 12_000L);
+        assertThat(cluster.awaitResult(left)).isBetween(10_000L, 12_000L);
     }
 
     /**
@@ -140,22 +140,22 @@ class LeaseLeadershipTest {
      */
     @Test
     void renewal_of_a_lease_that_is_not_loaded_yet_is_not_undone_by_loading_it() {
-        grant(3_001, 60);
+        grantLeases(3_001, 60);
         checkpoint(3_001, 2);
         cluster.member(1).process.queueNanos = 1_000_000;
         cluster.elect(1);
 
-        ByteBuffer response = cluster.get(keeper(1).answer(renewalOf(3_001)));
+        ByteBuffer response = cluster.awaitResult(keeper(1).answer(encodeRenewal(3_001)));
 
         assertThat(response.getLong()).isEqualTo(60);
-        cluster.pass(Duration.ofSeconds(10));
-        assertThat(exists(3_001)).isTrue();
+        cluster.advanceTime(Duration.ofSeconds(10));
+        assertThat(leaseExists(3_001)).isTrue();
     }
 
     /** A lease whose keys total more than 2 MiB is expired by several commands. */
     @Test
-    void new_leader_does_not_renew_a_lease_that_has_lost_some_of_its_keys() {
-        grant(1, 60);
+    void new_leader_does_not_renew_a_partially_expired_lease() {
+        grantLeases(1, 60);
         commit(
                 KvCommand.Kind.PUT,
                 IntStream.range(0, 40)
@@ -167,22 +167,22 @@ class LeaseLeadershipTest {
         commit(
                 KvCommand.Kind.LEASE_EXPIRE,
                 List.of(ExpireLeasesRequest.newBuilder().setTerm(1).addIDs(1).build()));
-        assertThat(exists(1)).isTrue();
+        assertThat(leaseExists(1)).isTrue();
         elect(1);
 
-        assertThat(cluster.get(keeper(1).renew(1))).isZero();
+        assertThat(cluster.awaitResult(keeper(1).renew(1))).isZero();
 
-        assertThat(exists(1)).isFalse();
+        assertThat(leaseExists(1)).isFalse();
     }
 
     @Test
     void leader_without_a_quorum_does_not_acknowledge_a_renewal() {
-        grant(1, 60);
+        grantLeases(1, 60);
         elect(1);
-        cluster.member(1).cutOff();
+        cluster.member(1).isolate();
 
-        CompletionStage<ByteBuffer> renewal = keeper(1).answer(renewalOf(1));
-        cluster.pass(FakeCluster.REQUEST_TIMEOUT.plus(SECOND));
+        CompletionStage<ByteBuffer> renewal = keeper(1).answer(encodeRenewal(1));
+        cluster.advanceTime(FakeCluster.REQUEST_TIMEOUT.plus(SECOND));
 
         assertThat(renewal).isCompletedExceptionally();
     }
@@ -190,30 +190,30 @@ class LeaseLeadershipTest {
     /** One expiry command takes no further leases after it has deleted 200 keys. */
     @Test
     void leases_that_did_not_fit_into_one_expiry_are_expired_by_the_next() {
-        grant(3, 2);
-        attach(1, 200);
-        attach(2, 200);
+        grantLeases(3, 2);
+        attachKeys(1, 200);
+        attachKeys(2, 200);
         elect(1);
 
-        cluster.pass(Duration.ofSeconds(4));
+        cluster.advanceTime(Duration.ofSeconds(4));
 
-        assertThat(LongStream.rangeClosed(1, 3).filter(this::exists)).isEmpty();
+        assertThat(LongStream.rangeClosed(1, 3).filter(this::leaseExists)).isEmpty();
     }
 
     @Test
     void former_leader_proposes_nothing_and_rejects_requests() {
-        grant(1, 20);
+        grantLeases(1, 20);
         elect(1);
         elect(2);
         int entries = cluster.log.size();
 
         for (int i = 0; i < 6; i++) {
-            cluster.pass(Duration.ofSeconds(5));
-            assertThat(cluster.get(keeper(2).renew(1))).isEqualTo(20);
+            cluster.advanceTime(Duration.ofSeconds(5));
+            assertThat(cluster.awaitResult(keeper(2).renew(1))).isEqualTo(20);
         }
-        CompletionStage<ByteBuffer> renewal = keeper(1).answer(renewalOf(1));
+        CompletionStage<ByteBuffer> renewal = keeper(1).answer(encodeRenewal(1));
         CompletionStage<Long> write = keeper(1).ifIdle(1, 0, () -> CompletableFuture.completedFuture(true));
-        cluster.pass(SECOND);
+        cluster.advanceTime(SECOND);
 
         assertThat(cluster.log).hasSize(entries);
         assertThat(renewal).isCompletedExceptionally();
@@ -225,23 +225,23 @@ class LeaseLeadershipTest {
      */
     @Test
     void request_of_an_earlier_term_fails_although_the_member_leads_again() {
-        grant(1, 60);
+        grantLeases(1, 60);
         elect(1);
-        CompletionStage<ByteBuffer> renewal = keeper(1).answer(renewalOf(1));
-        cluster.pass(Duration.ZERO);
+        CompletionStage<ByteBuffer> renewal = keeper(1).answer(encodeRenewal(1));
+        cluster.advanceTime(Duration.ZERO);
 
         elect(2);
         elect(1);
-        cluster.pass(SECOND);
+        cluster.advanceTime(SECOND);
 
         assertThat(renewal).isCompletedExceptionally();
     }
 
     @Test
     void write_for_an_idle_lease_is_not_started_twice_or_for_an_unknown_lease() {
-        grant(1, 60);
+        grantLeases(1, 60);
         elect(1);
-        cluster.pass(Duration.ofSeconds(5));
+        cluster.advanceTime(Duration.ofSeconds(5));
         List<Long> writes = new ArrayList<>();
 
         for (long lease : List.of(1L, 1L, 2L)) {
@@ -250,68 +250,68 @@ class LeaseLeadershipTest {
                 return new CompletableFuture<>();
             });
         }
-        cluster.pass(SECOND);
+        cluster.advanceTime(SECOND);
 
         assertThat(writes).containsExactly(1L);
     }
 
     @Test
-    void failed_write_for_an_idle_lease_ends_with_the_term() {
-        grant(1, 60);
+    void failed_idle_lease_write_completes_when_the_term_ends() {
+        grantLeases(1, 60);
         elect(1);
-        cluster.pass(Duration.ofSeconds(5));
+        cluster.advanceTime(Duration.ofSeconds(5));
         CompletableFuture<Boolean> write = new CompletableFuture<>();
         CompletionStage<Long> result = keeper(1).ifIdle(1, 1_000, () -> write);
-        cluster.pass(SECOND);
+        cluster.advanceTime(SECOND);
 
         elect(2);
         write.completeExceptionally(new IllegalStateException("the leader has changed"));
-        cluster.pass(SECOND);
+        cluster.advanceTime(SECOND);
 
         assertThat(result).isCompletedWithValue(0L);
     }
 
     @Test
-    void held_lease_has_no_time_left_and_an_unknown_lease_is_reported_as_unknown() {
-        grant(1, 2);
-        cluster.held.add(1L);
+    void time_to_live_is_zero_for_a_suspended_lease_and_negative_for_an_unknown_lease() {
+        grantLeases(1, 2);
+        cluster.suspendedLeases.add(1L);
         elect(1);
 
-        assertThat(cluster.get(keeper(2).timeToLive(2))).isEqualTo(new TimeToLive(-1, 0));
-        assertThat(cluster.get(keeper(2).renew(2))).isZero();
-        cluster.pass(Duration.ofSeconds(10));
-        assertThat(cluster.get(keeper(2).timeToLive(1))).isEqualTo(new TimeToLive(0, 2));
+        assertThat(cluster.awaitResult(keeper(2).timeToLive(2))).isEqualTo(new TimeToLive(-1, 0));
+        assertThat(cluster.awaitResult(keeper(2).renew(2))).isZero();
+        cluster.advanceTime(Duration.ofSeconds(10));
+        assertThat(cluster.awaitResult(keeper(2).timeToLive(1))).isEqualTo(new TimeToLive(0, 2));
     }
 
     @Test
     void final_checkpoint_reports_failure_if_it_is_not_committed() {
-        grant(1, 60);
+        grantLeases(1, 60);
         elect(1);
-        cluster.pass(Duration.ofSeconds(25));
+        cluster.advanceTime(Duration.ofSeconds(25));
 
         CompletionStage<Boolean> inOtherTerm = keeper(1).prepareToLeave();
-        cluster.pass(Duration.ZERO);
+        cluster.advanceTime(Duration.ZERO);
         elect(2);
-        assertThat(cluster.get(inOtherTerm)).isFalse();
+        assertThat(cluster.awaitResult(inOtherTerm)).isFalse();
 
-        assertThat(cluster.get(keeper(2).prepareToLeave()))
+        assertThat(cluster.awaitResult(keeper(2).prepareToLeave()))
                 .as("nothing to write")
                 .isTrue();
-        cluster.pass(Duration.ofSeconds(25));
-        cluster.member(2).cutOff();
-        assertThat(cluster.get(keeper(2).prepareToLeave())).isFalse();
+        cluster.advanceTime(Duration.ofSeconds(25));
+        cluster.member(2).isolate();
+        assertThat(cluster.awaitResult(keeper(2).prepareToLeave())).isFalse();
     }
 
     @Test
-    void closed_keeper_fails_its_calls_and_expires_nothing() {
-        grant(1, 2);
+    void closed_lease_keeper_fails_pending_calls_and_expires_nothing() {
+        grantLeases(1, 2);
         elect(1);
         CompletionStage<Long> renewal = keeper(1).renew(1);
 
         keeper(1).close();
-        cluster.pass(Duration.ofSeconds(10));
+        cluster.advanceTime(Duration.ofSeconds(10));
 
         assertThat(renewal).isCompletedExceptionally();
-        assertThat(exists(1)).isTrue();
+        assertThat(leaseExists(1)).isTrue();
     }
 }

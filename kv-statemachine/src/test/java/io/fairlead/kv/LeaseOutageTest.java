@@ -24,7 +24,7 @@ class LeaseOutageTest {
         cluster = new FakeCluster(directory);
         leader = cluster.member(1);
         cluster.elect(1);
-        cluster.get(leader.propose(KvCommand.encode(
+        cluster.awaitResult(leader.propose(KvCommand.encode(
                 KvCommand.Kind.LEASE_GRANT,
                 KvCommand.Origin.NONE,
                 LeaseGrantRequest.newBuilder().setID(1).setTTL(10).build())));
@@ -35,92 +35,92 @@ class LeaseOutageTest {
         cluster.close();
     }
 
-    private void pass(long millis) {
-        cluster.pass(Duration.ofMillis(millis));
+    private void advanceMillis(long millis) {
+        cluster.advanceTime(Duration.ofMillis(millis));
     }
 
-    private boolean exists() {
+    private boolean leaseExists() {
         return leader.machine.store().lease(1).isPresent();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {600, 900, 3_000, 60_000})
     void lease_keeps_its_remaining_time_if_the_leader_survives(long outageMillis) {
-        pass(9_500);
-        leader.cutOff();
-        pass(outageMillis);
-        leader.heal();
+        advanceMillis(9_500);
+        leader.isolate();
+        advanceMillis(outageMillis);
+        leader.healPartition();
 
-        pass(450);
-        assertThat(exists()).isTrue();
-        pass(2_500);
-        assertThat(exists()).isFalse();
+        advanceMillis(450);
+        assertThat(leaseExists()).isTrue();
+        advanceMillis(2_500);
+        assertThat(leaseExists()).isFalse();
     }
 
     /** A later leader could commit an expiry or checkpoint that was proposed during the outage. */
     @ParameterizedTest
     @ValueSource(longs = {4_950, 9_950})
     void no_checkpoint_or_expiry_is_proposed_without_a_quorum(long startMillis) {
-        pass(startMillis);
+        advanceMillis(startMillis);
         int before = leader.proposals;
-        leader.cutOff();
-        pass(30_000);
+        leader.isolate();
+        advanceMillis(30_000);
 
         assertThat(leader.proposals).isEqualTo(before);
     }
 
     @Test
-    void pause_that_is_shorter_than_the_election_timeout_does_not_count() {
-        pass(9_500);
+    void short_process_pause_does_not_count_toward_the_ttl() {
+        advanceMillis(9_500);
         leader.process.pause();
-        pass(900);
+        advanceMillis(900);
         leader.process.resume();
-        pass(400);
+        advanceMillis(400);
 
-        assertThat(cluster.get(leader.keeper.renew(1))).isEqualTo(10);
+        assertThat(cluster.awaitResult(leader.keeper.renew(1))).isEqualTo(10);
     }
 
     @Test
-    void renewal_that_the_outage_has_lost_is_repeated_in_time() {
-        pass(9_000);
-        leader.cutOff();
+    void renewal_lost_in_an_outage_is_retried_before_the_lease_expires() {
+        advanceMillis(9_000);
+        leader.isolate();
         var renewal = cluster.member(2).keeper.renew(1);
-        pass(1_500);
-        leader.heal();
+        advanceMillis(1_500);
+        leader.healPartition();
 
-        assertThat(cluster.get(renewal)).isEqualTo(10);
+        assertThat(cluster.awaitResult(renewal)).isEqualTo(10);
     }
 
     @Test
     void heartbeat_timeout_is_not_written_during_or_after_an_outage() {
         AtomicBoolean isWritten = new AtomicBoolean();
-        pass(2_900);
-        leader.cutOff();
+        advanceMillis(2_900);
+        leader.isolate();
         for (int i = 0; i < 100; i++) {
             if (i == 90) {
-                leader.heal();
+                leader.healPartition();
             }
             var unused =
                     leader.keeper.ifIdle(1, 3_000, () -> CompletableFuture.completedFuture(isWritten.getAndSet(true)));
-            pass(100);
+            advanceMillis(100);
         }
 
         assertThat(isWritten).isFalse();
     }
 
     @Test
-    void quorum_that_responds_but_commits_nothing_is_an_outage() {
+    void lease_does_not_expire_while_the_quorum_responds_but_commits_nothing() {
         leader.uncommitted = 1;
-        pass(30_000);
+        advanceMillis(30_000);
 
-        assertThat(exists()).isTrue();
+        assertThat(leaseExists()).isTrue();
     }
 
     @Test
-    void lease_expires_although_every_confirmation_is_slow() {
+    void lease_expires_even_if_leadership_confirmations_are_slow() {
         leader.barrierNanos = 700_000_000;
-        pass(12_000);
+        advanceMillis(12_000);
 
-        assertThat(exists()).isFalse();
+        assertThat(leaseExists()).isFalse();
     }
 }

@@ -67,7 +67,7 @@ class LeaseTest {
                         .build());
     }
 
-    private static long expired(KvResult result) {
+    private static long expiredCount(KvResult result) {
         return result.toMessage(TestStore.HEADER, ExpireLeasesResponse.parser()).getExpired();
     }
 
@@ -86,7 +86,7 @@ class LeaseTest {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes("v")).setLease(lease);
     }
 
-    private List<String> keys(long lease) {
+    private List<String> attachedKeys(long lease) {
         List<String> keys = new ArrayList<>();
         store.store().leaseKeys(lease, key -> keys.add(new String(key, StandardCharsets.ISO_8859_1)));
         return keys;
@@ -98,7 +98,7 @@ class LeaseTest {
         return leases;
     }
 
-    private List<String> changes(long from) {
+    private List<String> changesFrom(long from) {
         List<String> changes = new ArrayList<>();
         store.store()
                 .changes(
@@ -112,9 +112,9 @@ class LeaseTest {
     }
 
     @Nested
-    class A_grant {
+    class Grants {
         @Test
-        void makes_a_lease_and_no_revision() {
+        void grant_creates_a_lease_without_increasing_the_revision() {
             LeaseGrantResponse response = grant(7, 60).toMessage(TestStore.HEADER, LeaseGrantResponse.parser());
 
             assertThat(response.getID()).isEqualTo(7);
@@ -124,7 +124,7 @@ class LeaseTest {
         }
 
         @Test
-        void of_an_id_in_use_is_refused_and_changes_nothing() {
+        void grant_with_an_existing_lease_id_is_rejected() {
             grant(7, 60);
 
             assertThat(grant(7, 5).error()).isEqualTo(KvError.LEASE_EXISTS);
@@ -132,13 +132,13 @@ class LeaseTest {
         }
 
         @Test
-        void of_more_than_285_years_is_refused() {
+        void grant_with_a_ttl_above_285_years_is_rejected() {
             assertThat(grant(7, 9_000_000_001L).error()).isEqualTo(KvError.LEASE_TTL_TOO_LARGE);
             assertThat(grant(7, 9_000_000_000L).isError()).isFalse();
         }
 
         @Test
-        void may_have_a_negative_id() {
+        void lease_id_may_be_negative() {
             grant(5, 60);
             grant(-5, 60);
 
@@ -147,9 +147,9 @@ class LeaseTest {
     }
 
     @Nested
-    class A_put {
+    class Puts {
         @Test
-        void with_a_lease_that_is_not_there_is_refused() {
+        void put_with_an_unknown_lease_is_rejected() {
             KvResult result = store.apply(KvCommand.Kind.PUT, put("a", 7).build());
 
             assertThat(result.error()).isEqualTo(KvError.LEASE_NOT_FOUND);
@@ -157,17 +157,17 @@ class LeaseTest {
         }
 
         @Test
-        void attaches_its_key() {
+        void put_attaches_the_key_to_the_lease() {
             grant(7, 60);
             store.put(put("b", 7));
             store.put(put("a", 7));
 
-            assertThat(keys(7)).containsExactly("a", "b");
+            assertThat(attachedKeys(7)).containsExactly("a", "b");
             assertThat(store.get("a").getKvs(0).getLease()).isEqualTo(7);
         }
 
         @Test
-        void with_another_lease_moves_its_key_and_without_one_detaches_it() {
+        void put_moves_the_key_to_another_lease_or_detaches_it() {
             grant(7, 60);
             grant(8, 60);
             store.put(put("a", 7));
@@ -175,35 +175,35 @@ class LeaseTest {
             store.put(put("a", 8));
             store.put(put("b", 0));
 
-            assertThat(keys(7)).isEmpty();
-            assertThat(keys(8)).containsExactly("a");
+            assertThat(attachedKeys(7)).isEmpty();
+            assertThat(attachedKeys(8)).containsExactly("a");
         }
 
         @Test
-        void that_ignores_the_lease_keeps_it() {
+        void put_with_ignore_lease_keeps_the_current_lease() {
             grant(7, 60);
             store.put(put("a", 7));
             store.put(put("a", 0).setIgnoreLease(true));
 
-            assertThat(keys(7)).containsExactly("a");
+            assertThat(attachedKeys(7)).containsExactly("a");
             assertThat(store.get("a").getKvs(0).getLease()).isEqualTo(7);
         }
     }
 
     @Test
-    void a_deleted_key_leaves_its_lease() {
+    void deleted_key_is_detached_from_its_lease() {
         grant(7, 60);
         store.put(put("a", 7));
         store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("a")));
         store.put(put("a", 0));
 
-        assertThat(keys(7)).isEmpty();
+        assertThat(attachedKeys(7)).isEmpty();
         revoke(7);
         assertThat(store.get("a").getCount()).isEqualTo(1);
     }
 
     @Test
-    void a_transaction_compares_leases_and_attaches_keys() {
+    void transaction_compares_leases_and_attaches_keys() {
         grant(7, 60);
         Compare isFree = Compare.newBuilder()
                 .setKey(bytes("a"))
@@ -216,13 +216,13 @@ class LeaseTest {
 
         assertThat(store.txn(txn).getSucceeded()).isTrue();
         assertThat(store.txn(txn).getSucceeded()).isFalse();
-        assertThat(keys(7)).containsExactly("a");
+        assertThat(attachedKeys(7)).containsExactly("a");
     }
 
     @Nested
-    class A_revocation {
+    class Revocations {
         @Test
-        void deletes_the_keys_in_their_order_in_one_revision() {
+        void revoke_deletes_attached_keys_in_key_order_in_one_revision() {
             grant(7, 60);
             store.put(put("c", 7));
             store.put(put("a", 7));
@@ -231,13 +231,13 @@ class LeaseTest {
             KvResult result = revoke(7);
 
             assertThat(result.revision()).isEqualTo(5);
-            assertThat(changes(5)).containsExactly("5 DELETE a", "5 DELETE c");
+            assertThat(changesFrom(5)).containsExactly("5 DELETE a", "5 DELETE c");
             assertThat(leases()).isEmpty();
-            assertThat(keys(7)).isEmpty();
+            assertThat(attachedKeys(7)).isEmpty();
         }
 
         @Test
-        void sees_what_the_commands_before_it_in_the_same_batch_did() {
+        void revoke_sees_earlier_commands_of_the_same_batch() {
             store.applyAll(List.of(
                     store.command(
                             KvCommand.Kind.LEASE_GRANT,
@@ -248,54 +248,54 @@ class LeaseTest {
                             LeaseRevokeRequest.newBuilder().setID(7).build()),
                     store.command(KvCommand.Kind.PUT, put("b", 7).build())));
 
-            assertThat(changes(2)).containsExactly("2 PUT a", "3 DELETE a");
+            assertThat(changesFrom(2)).containsExactly("2 PUT a", "3 DELETE a");
         }
 
         @Test
-        void without_keys_makes_no_revision() {
+        void revoking_a_lease_without_keys_does_not_increase_the_revision() {
             grant(7, 60);
 
             assertThat(revoke(7).revision()).isEqualTo(1);
         }
 
         @Test
-        void of_a_lease_that_is_not_there_is_refused() {
+        void revoking_an_unknown_lease_is_rejected() {
             assertThat(revoke(7).error()).isEqualTo(KvError.LEASE_NOT_FOUND);
             assertThat(revoke(0).error()).isEqualTo(KvError.LEASE_NOT_FOUND);
         }
 
         @Test
-        void of_more_keys_than_memory_has_at_a_time_deletes_each_once_in_one_revision() {
+        void revoking_a_lease_with_many_keys_deletes_each_once_in_one_revision() {
             grant(7, 60);
-            attach(7, 12_500);
+            attachKeys(7, 12_500);
 
             long before = store.store().currentRevision();
 
             assertThat(revoke(7).revision()).isEqualTo(before + 1);
-            assertThat(changes(before + 1)).hasSize(12_500).doesNotHaveDuplicates();
-            assertThat(keys(7)).isEmpty();
-            assertThat(store.range(everything()).getCount()).isZero();
+            assertThat(changesFrom(before + 1)).hasSize(12_500).doesNotHaveDuplicates();
+            assertThat(attachedKeys(7)).isEmpty();
+            assertThat(store.range(countAllKeysRequest()).getCount()).isZero();
             assertThat(leases()).isEmpty();
         }
     }
 
     @Nested
-    class An_expiry {
+    class Expiries {
         @Test
-        void ends_leases_one_revision_each_and_passes_over_those_that_are_gone() {
+        void expiry_uses_one_revision_per_lease_and_skips_unknown_leases() {
             grant(7, 60);
             grant(8, 60);
             store.put(put("a", 8));
             store.put(put("b", 7));
 
-            assertThat(expired(expire(TERM, 7L, 9L, 8L))).isEqualTo(3);
+            assertThat(expiredCount(expire(TERM, 7L, 9L, 8L))).isEqualTo(3);
 
-            assertThat(changes(4)).containsExactly("4 DELETE b", "5 DELETE a");
+            assertThat(changesFrom(4)).containsExactly("4 DELETE b", "5 DELETE a");
             assertThat(leases()).isEmpty();
         }
 
         @Test
-        void that_a_leader_of_another_term_decided_has_no_effect() {
+        void checkpoint_from_another_term_is_rejected() {
             grant(7, 60);
 
             assertThat(expire(TERM - 1, 7L).error()).isEqualTo(KvError.LEADER_CHANGED);
@@ -304,39 +304,39 @@ class LeaseTest {
         }
 
         @Test
-        void takes_ten_thousand_keys_along_in_one_revision() {
+        void expiry_deletes_ten_thousand_keys_in_one_revision() {
             grant(7, 60);
-            attach(7, 10_000);
+            attachKeys(7, 10_000);
             long before = store.store().currentRevision();
 
             assertThat(expire(TERM, 7L).revision()).isEqualTo(before + 1);
 
-            assertThat(store.range(everything()).getCount()).isZero();
+            assertThat(store.range(countAllKeysRequest()).getCount()).isZero();
         }
 
         @Test
-        void leaves_the_rest_to_the_next_command_when_it_has_deleted_many_keys() {
+        void expiry_of_more_than_ten_thousand_keys_takes_several_commands() {
             grant(7, 60);
             grant(8, 60);
             grant(9, 60);
-            attach(7, 10_001);
+            attachKeys(7, 10_001);
 
-            assertThat(expired(expire(TERM, 8L, 7L, 9L))).isEqualTo(1);
+            assertThat(expiredCount(expire(TERM, 8L, 7L, 9L))).isEqualTo(1);
             assertThat(store.store().lease(7).orElseThrow().isExpired()).isTrue();
             int commands = 1;
-            while (expired(expire(TERM, 7L, 9L)) == 0) {
+            while (expiredCount(expire(TERM, 7L, 9L)) == 0) {
                 commands++;
             }
             assertThat(commands).isBetween(50, 200);
             assertThat(leases()).isEmpty();
-            assertThat(store.range(everything()).getCount()).isZero();
+            assertThat(store.range(countAllKeysRequest()).getCount()).isZero();
         }
     }
 
     @Nested
-    class A_checkpoint {
+    class Checkpoints {
         @Test
-        void says_what_is_left_until_it_is_cleared() {
+        void checkpoint_sets_the_remaining_ttl_until_it_is_cleared() {
             grant(7, 60);
 
             checkpoint(TERM, 7, 20);
@@ -347,7 +347,7 @@ class LeaseTest {
         }
 
         @Test
-        void that_a_leader_of_another_term_decided_has_no_effect() {
+        void checkpoint_from_another_term_is_rejected() {
             grant(7, 60);
 
             assertThat(checkpoint(TERM + 1, 7, 20).error()).isEqualTo(KvError.LEADER_CHANGED);
@@ -356,7 +356,7 @@ class LeaseTest {
         }
     }
 
-    private void attach(long lease, int count) {
+    private void attachKeys(long lease, int count) {
         for (int from = 0; from < count; from += 100) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             for (int i = from; i < from + 100; i++) {
@@ -366,7 +366,7 @@ class LeaseTest {
         }
     }
 
-    private static RangeRequest.Builder everything() {
+    private static RangeRequest.Builder countAllKeysRequest() {
         return RangeRequest.newBuilder()
                 .setKey(bytes("\0"))
                 .setRangeEnd(bytes("\0"))

@@ -50,16 +50,16 @@ class LimitTest {
         store.close();
     }
 
-    private String answer(KvCommand.Kind kind, MessageLite request) {
+    private String applyAndDescribe(KvCommand.Kind kind, MessageLite request) {
         KvResult result = store.apply(kind, request);
         return result.isError() ? result.errorMessage() : "ok";
     }
 
     private String put(String key, String value) {
-        return answer(KvCommand.Kind.PUT, request(key, value));
+        return applyAndDescribe(KvCommand.Kind.PUT, putRequest(key, value));
     }
 
-    private static PutRequest request(String key, String value) {
+    private static PutRequest putRequest(String key, String value) {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
     }
 
@@ -68,11 +68,11 @@ class LimitTest {
         for (PutRequest put : puts) {
             txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
         }
-        return answer(KvCommand.Kind.TXN, txn.build());
+        return applyAndDescribe(KvCommand.Kind.TXN, txn.build());
     }
 
     @Test
-    void keys_below_a_prefix_are_limited_and_others_are_not() {
+    void key_limit_applies_only_to_its_prefix() {
         store.put("config/a", "");
         assertThat(put(CONFIG, "keys=2")).isEqualTo("ok");
 
@@ -86,7 +86,7 @@ class LimitTest {
     }
 
     @Test
-    void bytes_are_those_of_keys_and_values_as_they_are_now() {
+    void byte_limit_counts_the_current_size_of_keys_and_values() {
         String large = "x".repeat(10_000); // Values of this size are stored separately from their keys.
         store.put("config/a", large);
         assertThat(put(CONFIG, "bytes=12000")).isEqualTo("ok");
@@ -98,7 +98,7 @@ class LimitTest {
     }
 
     @Test
-    void a_limit_can_be_raised_and_lifted_while_its_prefix_is_full() {
+    void limit_can_be_raised_and_lifted_while_its_prefix_is_full() {
         put(CONFIG, "keys=1");
         put("config/a", "");
         assertThat(put("config/b", "")).contains("exceeded");
@@ -110,16 +110,17 @@ class LimitTest {
     }
 
     @Test
-    void a_transaction_is_executed_as_a_whole_or_not_at_all() {
+    void transaction_that_exceeds_a_limit_is_rejected_entirely() {
         put(CONFIG, "keys=2");
         // The empty prefix covers all keys except the limits themselves.
         put("@sys/limits/prefix/", "keys=4 bytes=1MiB");
-        assertThat(txn(request("config/a", ""), request("config/b", ""), request("config/c", "")))
+        assertThat(txn(putRequest("config/a", ""), putRequest("config/b", ""), putRequest("config/c", "")))
                 .isEqualTo("etcdserver: limit exceeded: 2 keys below config/");
         assertThat(store.get("config/a").getCount()).isZero();
-        assertThat(txn(request("config/a", ""), request("config/b", ""), request("other", "")))
+        assertThat(txn(putRequest("config/a", ""), putRequest("config/b", ""), putRequest("other", "")))
                 .isEqualTo("ok");
-        assertThat(txn(request("b", ""), request("c", ""))).isEqualTo("etcdserver: limit exceeded: 4 keys in total");
+        assertThat(txn(putRequest("b", ""), putRequest("c", "")))
+                .isEqualTo("etcdserver: limit exceeded: 4 keys in total");
     }
 
     @ParameterizedTest
@@ -131,7 +132,7 @@ class LimitTest {
                 "{\"keys\": 7, \"bytes\": 2097152}",
                 "{\n  \"bytes\" : \"2MB\",\n  \"keys\" : \"7\"\n}"
             })
-    void limits_are_read_as_people_write_them(String text) {
+    void limits_are_parsed_from_key_value_and_json_syntax(String text) {
         assertThat(put(CONFIG, text)).isEqualTo("ok");
         assertThat(put("config/a", "x".repeat(2 << 20))).contains("2097152 bytes");
         for (int i = 0; i < 7; i++) {
@@ -149,13 +150,13 @@ class LimitTest {
                     @sys/limits/user/ann | bytes=5        | 'bytes' is not a valid limit for this key; use one of: requests, watches, leases
                     @sys/limits/users    | keys=5         | the key must be @sys/limits/prefix/PREFIX, @sys/limits/user/NAME, @sys/limits/auth or @sys/limits/cluster
                     """)
-    void what_is_no_limit_is_refused_with_a_reason(String key, String text, String reason) {
+    void malformed_limit_is_rejected_with_a_reason(String key, String text, String reason) {
         assertThat(put(key, text)).isEqualTo("etcdserver: malformed limit: " + reason);
-        assertThat(txn(request(key, text))).isEqualTo("etcdserver: malformed limit: " + reason);
+        assertThat(txn(putRequest(key, text))).isEqualTo("etcdserver: malformed limit: " + reason);
     }
 
     @Test
-    void limits_and_what_counts_survive_a_restart_and_a_snapshot() throws IOException {
+    void limits_and_usage_survive_restart_and_snapshot_restore() throws IOException {
         put(CONFIG, "keys=2");
         put("config/a", "");
         put("config/b", "");
@@ -167,7 +168,7 @@ class LimitTest {
     }
 
     @Test
-    void what_is_counted_is_what_is_there_whatever_happens() {
+    void usage_matches_the_stored_data_under_random_operations() {
         Random random = new Random(19);
         put(CONFIG, "keys=20 bytes=2000");
         for (int i = 0; i < 2000; i++) {
@@ -177,19 +178,19 @@ class LimitTest {
                     store.delete(DeleteRangeRequest.newBuilder()
                             .setKey(bytes(key))
                             .setRangeEnd(bytes("config/" + random.nextInt(40))));
-                case 1 -> txn(request(key, "t"), request(key + "'", "x".repeat(random.nextInt(300))));
+                case 1 -> txn(putRequest(key, "t"), putRequest(key + "'", "x".repeat(random.nextInt(300))));
                 case 2 -> {
                     long lease = 1L + i;
-                    answer(
+                    applyAndDescribe(
                             KvCommand.Kind.LEASE_GRANT,
                             LeaseGrantRequest.newBuilder()
                                     .setID(lease)
                                     .setTTL(9)
                                     .build());
-                    answer(
+                    applyAndDescribe(
                             KvCommand.Kind.PUT,
-                            request(key, "l").toBuilder().setLease(lease).build());
-                    answer(
+                            putRequest(key, "l").toBuilder().setLease(lease).build());
+                    applyAndDescribe(
                             KvCommand.Kind.LEASE_REVOKE,
                             LeaseRevokeRequest.newBuilder().setID(lease).build());
                 }
@@ -202,16 +203,17 @@ class LimitTest {
                     .sum();
             assertThat(all.getCount()).isLessThanOrEqualTo(20);
             assertThat(size).isLessThanOrEqualTo(2000);
-            int room = (int) Math.min(2000 - size - "config/new".length(), 1000);
-            if (all.getCount() < 20 && room > 0) {
-                assertThat(put("config/new", "x".repeat(room + 1))).contains(room < 1000 ? "2000 bytes" : "ok");
-                assertThat(put("config/new", "x".repeat(room))).isEqualTo("ok");
+            int freeBytes = (int) Math.min(2000 - size - "config/new".length(), 1000);
+            if (all.getCount() < 20 && freeBytes > 0) {
+                assertThat(put("config/new", "x".repeat(freeBytes + 1)))
+                        .contains(freeBytes < 1000 ? "2000 bytes" : "ok");
+                assertThat(put("config/new", "x".repeat(freeBytes))).isEqualTo("ok");
                 store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("config/new")));
             }
         }
     }
 
-    private String as(String user, KvCommand.Kind kind, MessageLite request) {
+    private String applyAsUser(String user, KvCommand.Kind kind, MessageLite request) {
         long revision = store.store().accounts().state().getRevision();
         Command next = store.command(kind, request);
         KvResult result = store.machine()
@@ -223,19 +225,19 @@ class LimitTest {
         return result.isError() ? result.errorMessage() : "ok";
     }
 
-    private void change(ChangeAuthRequest.Builder change) {
-        assertThat(answer(KvCommand.Kind.AUTH, change.build())).isEqualTo("ok");
+    private void applyAuthChange(ChangeAuthRequest.Builder change) {
+        assertThat(applyAndDescribe(KvCommand.Kind.AUTH, change.build())).isEqualTo("ok");
     }
 
     private void addUser(String name, String role) {
-        change(ChangeAuthRequest.newBuilder()
+        applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setAddUser(AuthUserAddRequest.newBuilder()
                         .setName(name)
                         .setHashedPassword(Base64.getEncoder().encodeToString(new byte[1]))));
         if (!role.equals("root")) {
-            change(ChangeAuthRequest.newBuilder()
+            applyAuthChange(ChangeAuthRequest.newBuilder()
                     .setAddRole(AuthRoleAddRequest.newBuilder().setName(role)));
-            change(ChangeAuthRequest.newBuilder()
+            applyAuthChange(ChangeAuthRequest.newBuilder()
                     .setGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                             .setName(role)
                             .setPerm(Permission.newBuilder()
@@ -243,59 +245,66 @@ class LimitTest {
                                     .setKey(bytes("\0"))
                                     .setRangeEnd(bytes("\0")))));
         }
-        change(ChangeAuthRequest.newBuilder()
+        applyAuthChange(ChangeAuthRequest.newBuilder()
                 .setGrantRole(
                         AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role)));
     }
 
-    private static LeaseGrantRequest grant(long id) {
+    private static LeaseGrantRequest leaseGrantRequest(long id) {
         return LeaseGrantRequest.newBuilder().setID(id).setTTL(60).build();
     }
 
     @Test
-    void leases_are_counted_for_the_user_who_has_them() {
+    void lease_limit_applies_per_user() {
         addUser("root", "root");
         addUser("anna", "all");
-        change(ChangeAuthRequest.newBuilder().setEnable(EnableAuth.newBuilder().setTokenKey(bytes("key"))));
-        assertThat(as("anna", KvCommand.Kind.LEASE_GRANT, grant(1))).isEqualTo("ok");
-        assertThat(as("root", KvCommand.Kind.PUT, request("@sys/limits/user/anna", "leases=2")))
+        applyAuthChange(
+                ChangeAuthRequest.newBuilder().setEnable(EnableAuth.newBuilder().setTokenKey(bytes("key"))));
+        assertThat(applyAsUser("anna", KvCommand.Kind.LEASE_GRANT, leaseGrantRequest(1)))
+                .isEqualTo("ok");
+        assertThat(applyAsUser("root", KvCommand.Kind.PUT, putRequest("@sys/limits/user/anna", "leases=2")))
                 .isEqualTo("ok");
 
-        assertThat(as("anna", KvCommand.Kind.LEASE_GRANT, grant(2))).isEqualTo("ok");
-        assertThat(as("anna", KvCommand.Kind.LEASE_GRANT, grant(3)))
+        assertThat(applyAsUser("anna", KvCommand.Kind.LEASE_GRANT, leaseGrantRequest(2)))
+                .isEqualTo("ok");
+        assertThat(applyAsUser("anna", KvCommand.Kind.LEASE_GRANT, leaseGrantRequest(3)))
                 .isEqualTo("etcdserver: limit exceeded: 2 leases of user anna");
-        assertThat(as("root", KvCommand.Kind.LEASE_GRANT, grant(3))).isEqualTo("ok");
+        assertThat(applyAsUser("root", KvCommand.Kind.LEASE_GRANT, leaseGrantRequest(3)))
+                .isEqualTo("ok");
         store.reopen();
-        assertThat(as("anna", KvCommand.Kind.LEASE_GRANT, grant(4))).contains("2 leases");
-        as(
+        assertThat(applyAsUser("anna", KvCommand.Kind.LEASE_GRANT, leaseGrantRequest(4)))
+                .contains("2 leases");
+        applyAsUser(
                 "anna",
                 KvCommand.Kind.LEASE_REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(1).build());
-        assertThat(as("anna", KvCommand.Kind.LEASE_GRANT, grant(4))).isEqualTo("ok");
+        assertThat(applyAsUser("anna", KvCommand.Kind.LEASE_GRANT, leaseGrantRequest(4)))
+                .isEqualTo("ok");
     }
 
     @Test
-    void a_user_who_may_write_all_keys_cannot_lift_its_limits() {
+    void non_root_user_cannot_change_limits_despite_write_permission_on_all_keys() {
         addUser("root", "root");
         addUser("anna", "all");
-        change(ChangeAuthRequest.newBuilder().setEnable(EnableAuth.newBuilder().setTokenKey(bytes("key"))));
+        applyAuthChange(
+                ChangeAuthRequest.newBuilder().setEnable(EnableAuth.newBuilder().setTokenKey(bytes("key"))));
         DeleteRangeRequest everything = DeleteRangeRequest.newBuilder()
                 .setKey(bytes("\0"))
                 .setRangeEnd(bytes("\0"))
                 .build();
-        assertThat(as("anna", KvCommand.Kind.DELETE_RANGE, everything)).isEqualTo("ok");
-        as("root", KvCommand.Kind.PUT, request("@sys/limits/user/anna", "leases=2"));
+        assertThat(applyAsUser("anna", KvCommand.Kind.DELETE_RANGE, everything)).isEqualTo("ok");
+        applyAsUser("root", KvCommand.Kind.PUT, putRequest("@sys/limits/user/anna", "leases=2"));
 
         String denied = "etcdserver: permission denied";
-        assertThat(as("anna", KvCommand.Kind.DELETE_RANGE, everything)).isEqualTo(denied);
-        assertThat(as("anna", KvCommand.Kind.PUT, request("@sys/limits/user/anna", "leases=9")))
+        assertThat(applyAsUser("anna", KvCommand.Kind.DELETE_RANGE, everything)).isEqualTo(denied);
+        assertThat(applyAsUser("anna", KvCommand.Kind.PUT, putRequest("@sys/limits/user/anna", "leases=9")))
                 .isEqualTo(denied);
         TxnRequest txn = TxnRequest.newBuilder()
                 .addFailure(RequestOp.newBuilder()
                         .setRequestTxn(TxnRequest.newBuilder()
                                 .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(everything))))
                 .build();
-        assertThat(as("anna", KvCommand.Kind.TXN, txn)).isEqualTo(denied);
-        assertThat(as("root", KvCommand.Kind.DELETE_RANGE, everything)).isEqualTo("ok");
+        assertThat(applyAsUser("anna", KvCommand.Kind.TXN, txn)).isEqualTo(denied);
+        assertThat(applyAsUser("root", KvCommand.Kind.DELETE_RANGE, everything)).isEqualTo("ok");
     }
 }

@@ -37,24 +37,24 @@ final class Model {
     private final List<NavigableMap<ByteString, KeyValue>> states = new ArrayList<>();
     private List<Change> changes = new ArrayList<>();
     private final NavigableMap<Long, Lease> leases = new TreeMap<>();
-    private NavigableMap<ByteString, KeyValue> now = new TreeMap<>(BYTES);
+    private NavigableMap<ByteString, KeyValue> current = new TreeMap<>(BYTES);
     private int written;
     private long compacted = -1;
 
     Model() {
-        states.add(now); // Placeholder, because revisions start at 1.
-        states.add(now);
+        states.add(current); // Placeholder, because revisions start at 1.
+        states.add(current);
     }
 
     private record Change(long main, int sub, boolean isTombstone, KeyValue kv) {}
 
     /** Thrown when the model rejects a request. */
-    static final class Refused extends Exception {
+    static final class RejectedException extends Exception {
         private static final long serialVersionUID = 1L;
 
         final KvError error;
 
-        Refused(KvError error) {
+        RejectedException(KvError error) {
             super(error.message());
             this.error = error;
         }
@@ -69,48 +69,48 @@ final class Model {
     }
 
     long count() {
-        return now.size();
+        return current.size();
     }
 
-    PutResponse put(PutRequest put) throws Refused {
-        begin();
+    PutResponse put(PutRequest put) throws RejectedException {
+        beginRequest();
         checkLease(put);
-        checkPrevious(put);
+        checkPreviousValueExists(put);
         PutResponse.Builder response = executePut(put);
-        end();
+        endRequest();
         return response.setHeader(header(revision())).build();
     }
 
     DeleteRangeResponse delete(DeleteRangeRequest delete) {
-        begin();
+        beginRequest();
         DeleteRangeResponse.Builder response = executeDelete(delete);
-        end();
+        endRequest();
         return response.setHeader(header(revision())).build();
     }
 
-    TxnResponse txn(TxnRequest txn) throws Refused {
-        begin();
+    TxnResponse txn(TxnRequest txn) throws RejectedException {
+        beginRequest();
         TxnResponse.Builder response = TxnResponse.newBuilder();
         List<Boolean> choices = new ArrayList<>();
-        choose(txn, choices);
-        check(txn, new ArrayList<>(choices));
+        chooseBranches(txn, choices);
+        validateTxn(txn, new ArrayList<>(choices));
         execute(txn, choices, response);
-        end();
+        endRequest();
         return response.setHeader(header(revision())).build();
     }
 
-    RangeResponse range(RangeRequest range) throws Refused {
-        begin();
+    RangeResponse range(RangeRequest range) throws RejectedException {
+        beginRequest();
         checkRevision(range.getRevision());
         return executeRange(range).setHeader(header(revision())).build();
     }
 
-    LeaseGrantResponse grant(LeaseGrantRequest grant) throws Refused {
+    LeaseGrantResponse grant(LeaseGrantRequest grant) throws RejectedException {
         if (grant.getTTL() > 9_000_000_000L) {
-            throw new Refused(KvError.LEASE_TTL_TOO_LARGE);
+            throw new RejectedException(KvError.LEASE_TTL_TOO_LARGE);
         }
         if (leases.containsKey(grant.getID())) {
-            throw new Refused(KvError.LEASE_EXISTS);
+            throw new RejectedException(KvError.LEASE_EXISTS);
         }
         leases.put(grant.getID(), new Lease(grant.getID(), grant.getTTL(), 0));
         return LeaseGrantResponse.newBuilder()
@@ -120,15 +120,15 @@ final class Model {
                 .build();
     }
 
-    LeaseRevokeResponse revoke(long lease) throws Refused {
+    LeaseRevokeResponse revoke(long lease) throws RejectedException {
         if (leases.remove(lease) == null) {
-            throw new Refused(KvError.LEASE_NOT_FOUND);
+            throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
-        begin();
+        beginRequest();
         for (ByteString key : keys(lease)) {
             executeDelete(DeleteRangeRequest.newBuilder().setKey(key).build());
         }
-        end();
+        endRequest();
         return LeaseRevokeResponse.newBuilder().setHeader(header(revision())).build();
     }
 
@@ -145,15 +145,15 @@ final class Model {
                 .toList();
     }
 
-    void compact(long revision) throws Refused {
+    void compact(long revision) throws RejectedException {
         if (revision <= compacted) {
-            throw new Refused(KvError.COMPACTED);
+            throw new RejectedException(KvError.COMPACTED);
         }
         if (revision > revision()) {
-            throw new Refused(KvError.FUTURE_REVISION);
+            throw new RejectedException(KvError.FUTURE_REVISION);
         }
         compacted = revision;
-        List<Change> left = new ArrayList<>();
+        List<Change> retained = new ArrayList<>();
         for (Change change : changes) {
             boolean isNewest = changes.stream()
                     .noneMatch(later -> later.kv.getKey().equals(change.kv.getKey())
@@ -161,14 +161,14 @@ final class Model {
                             && (later.main > change.main || (later.main == change.main && later.sub > change.sub)));
             boolean isOldTombstone = change.isTombstone && change.main < revision;
             if (change.main > revision || (isNewest && !isOldTombstone)) {
-                left.add(change);
+                retained.add(change);
             }
         }
-        changes = left;
+        changes = retained;
     }
 
     /** Computes HashKV in the same way as etcd's {@code kvHasher}, including its handling of compacted versions. */
-    int hashKv(long revision) throws Refused {
+    int hashKv(long revision) throws RejectedException {
         checkRevision(revision);
         long at = revision == 0 ? revision() : revision;
         Collection<KeyValue> live = states.get((int) at).values();
@@ -196,14 +196,14 @@ final class Model {
         return (int) hash.getValue();
     }
 
-    private void begin() {
+    private void beginRequest() {
         written = 0;
-        now = new TreeMap<>(states.get(states.size() - 1));
+        current = new TreeMap<>(states.get(states.size() - 1));
     }
 
-    private void end() {
+    private void endRequest() {
         if (written > 0) {
-            states.add(now);
+            states.add(current);
         }
     }
 
@@ -215,30 +215,30 @@ final class Model {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private void checkRevision(long revision) throws Refused {
+    private void checkRevision(long revision) throws RejectedException {
         if (revision > revision()) {
-            throw new Refused(KvError.FUTURE_REVISION);
+            throw new RejectedException(KvError.FUTURE_REVISION);
         }
         if (revision > 0 && revision < compacted) {
-            throw new Refused(KvError.COMPACTED);
+            throw new RejectedException(KvError.COMPACTED);
         }
     }
 
-    private void checkLease(PutRequest put) throws Refused {
+    private void checkLease(PutRequest put) throws RejectedException {
         if (put.getLease() != 0 && !leases.containsKey(put.getLease())) {
-            throw new Refused(KvError.LEASE_NOT_FOUND);
+            throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
     }
 
-    private void checkPrevious(PutRequest put) throws Refused {
-        if ((put.getIgnoreValue() || put.getIgnoreLease()) && !now.containsKey(put.getKey())) {
-            throw new Refused(KvError.KEY_NOT_FOUND);
+    private void checkPreviousValueExists(PutRequest put) throws RejectedException {
+        if ((put.getIgnoreValue() || put.getIgnoreLease()) && !current.containsKey(put.getKey())) {
+            throw new RejectedException(KvError.KEY_NOT_FOUND);
         }
     }
 
     private PutResponse.Builder executePut(PutRequest put) {
         PutResponse.Builder response = PutResponse.newBuilder();
-        KeyValue before = now.get(put.getKey());
+        KeyValue before = current.get(put.getKey());
         long main = revision() + 1;
         KeyValue.Builder kv = KeyValue.newBuilder()
                 .setKey(put.getKey())
@@ -259,28 +259,28 @@ final class Model {
                 response.setPrevKv(before);
             }
         }
-        now.put(put.getKey(), kv.build());
+        current.put(put.getKey(), kv.build());
         changes.add(new Change(main, written++, false, kv.build()));
         return response;
     }
 
     private DeleteRangeResponse.Builder executeDelete(DeleteRangeRequest delete) {
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-        List<KeyValue> gone = new ArrayList<>(select(now, delete.getKey(), delete.getRangeEnd()));
-        for (KeyValue kv : gone) {
-            now.remove(kv.getKey());
+        List<KeyValue> deleted = new ArrayList<>(selectRange(current, delete.getKey(), delete.getRangeEnd()));
+        for (KeyValue kv : deleted) {
+            current.remove(kv.getKey());
             KeyValue tombstone = KeyValue.newBuilder().setKey(kv.getKey()).build();
             changes.add(new Change(revision() + 1, written++, true, tombstone));
             if (delete.getPrevKv()) {
                 response.addPrevKvs(kv);
             }
         }
-        return response.setDeleted(gone.size());
+        return response.setDeleted(deleted.size());
     }
 
     private RangeResponse.Builder executeRange(RangeRequest range) {
-        var state = range.getRevision() > 0 ? states.get((int) range.getRevision()) : now;
-        List<KeyValue> all = new ArrayList<>(select(state, range.getKey(), range.getRangeEnd()));
+        var state = range.getRevision() > 0 ? states.get((int) range.getRevision()) : current;
+        List<KeyValue> all = new ArrayList<>(selectRange(state, range.getKey(), range.getRangeEnd()));
         RangeResponse.Builder response = RangeResponse.newBuilder().setCount(all.size());
         if (range.getCountOnly()) {
             return response;
@@ -294,8 +294,8 @@ final class Model {
         if (range.getLimit() > 0 && unordered && !filters && all.size() > range.getLimit()) {
             hits = new ArrayList<>(all.subList(0, (int) range.getLimit() + 1));
         }
-        hits.removeIf(kv -> !passes(kv, range));
-        Comparator<KeyValue> order = order(range.getSortTarget());
+        hits.removeIf(kv -> !matchesRevisionFilters(kv, range));
+        Comparator<KeyValue> order = comparatorFor(range.getSortTarget());
         if (!unordered || range.getSortTarget() != RangeRequest.SortTarget.KEY) {
             boolean descends = range.getSortOrder() == RangeRequest.SortOrder.DESCEND;
             hits.sort(descends ? order.reversed() : order);
@@ -310,14 +310,14 @@ final class Model {
         return response;
     }
 
-    private static boolean passes(KeyValue kv, RangeRequest range) {
+    private static boolean matchesRevisionFilters(KeyValue kv, RangeRequest range) {
         return (range.getMinModRevision() == 0 || kv.getModRevision() >= range.getMinModRevision())
                 && (range.getMaxModRevision() == 0 || kv.getModRevision() <= range.getMaxModRevision())
                 && (range.getMinCreateRevision() == 0 || kv.getCreateRevision() >= range.getMinCreateRevision())
                 && (range.getMaxCreateRevision() == 0 || kv.getCreateRevision() <= range.getMaxCreateRevision());
     }
 
-    private static Comparator<KeyValue> order(RangeRequest.SortTarget target) {
+    private static Comparator<KeyValue> comparatorFor(RangeRequest.SortTarget target) {
         return switch (target) {
             case VERSION -> Comparator.comparingLong(KeyValue::getVersion);
             case CREATE -> Comparator.comparingLong(KeyValue::getCreateRevision);
@@ -327,7 +327,7 @@ final class Model {
         };
     }
 
-    private static Collection<KeyValue> select(
+    private static Collection<KeyValue> selectRange(
             NavigableMap<ByteString, KeyValue> state, ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return state.containsKey(key) ? List.of(state.get(key)) : List.of();
@@ -338,25 +338,25 @@ final class Model {
         return BYTES.compare(key, end) < 0 ? state.subMap(key, true, end, false).values() : List.of();
     }
 
-    private void choose(TxnRequest txn, List<Boolean> choices) {
-        boolean holds = txn.getCompareList().stream().allMatch(this::holds);
-        choices.add(holds);
-        for (RequestOp op : holds ? txn.getSuccessList() : txn.getFailureList()) {
+    private void chooseBranches(TxnRequest txn, List<Boolean> choices) {
+        boolean succeeded = txn.getCompareList().stream().allMatch(this::evaluateCompare);
+        choices.add(succeeded);
+        for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
             if (op.hasRequestTxn()) {
-                choose(op.getRequestTxn(), choices);
+                chooseBranches(op.getRequestTxn(), choices);
             }
         }
     }
 
-    private void check(TxnRequest txn, List<Boolean> choices) throws Refused {
+    private void validateTxn(TxnRequest txn, List<Boolean> choices) throws RejectedException {
         for (RequestOp op : choices.remove(0) ? txn.getSuccessList() : txn.getFailureList()) {
             if (op.hasRequestRange()) {
                 checkRevision(op.getRequestRange().getRevision());
             } else if (op.hasRequestPut()) {
-                checkPrevious(op.getRequestPut());
+                checkPreviousValueExists(op.getRequestPut());
                 checkLease(op.getRequestPut());
             } else if (op.hasRequestTxn()) {
-                check(op.getRequestTxn(), choices);
+                validateTxn(op.getRequestTxn(), choices);
             }
         }
     }
@@ -365,33 +365,34 @@ final class Model {
         boolean succeeded = choices.remove(0);
         response.setSucceeded(succeeded);
         for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
-            ResponseOp.Builder answer = ResponseOp.newBuilder();
+            ResponseOp.Builder opResponse = ResponseOp.newBuilder();
             if (op.hasRequestRange()) {
-                answer.setResponseRange(executeRange(op.getRequestRange()).setHeader(header(headerRevision())));
+                opResponse.setResponseRange(executeRange(op.getRequestRange()).setHeader(header(headerRevision())));
             } else if (op.hasRequestPut()) {
                 PutResponse.Builder put = executePut(op.getRequestPut());
-                answer.setResponsePut(put.setHeader(header(headerRevision())));
+                opResponse.setResponsePut(put.setHeader(header(headerRevision())));
             } else if (op.hasRequestDeleteRange()) {
                 DeleteRangeResponse.Builder delete = executeDelete(op.getRequestDeleteRange());
-                answer.setResponseDeleteRange(delete.setHeader(header(headerRevision())));
+                opResponse.setResponseDeleteRange(delete.setHeader(header(headerRevision())));
             } else {
                 TxnResponse.Builder nested = TxnResponse.newBuilder().setHeader(ResponseHeader.getDefaultInstance());
                 execute(op.getRequestTxn(), choices, nested);
-                answer.setResponseTxn(nested);
+                opResponse.setResponseTxn(nested);
             }
-            response.addResponses(answer);
+            response.addResponses(opResponse);
         }
     }
 
-    private boolean holds(Compare compare) {
-        Collection<KeyValue> kvs = select(now, compare.getKey(), compare.getRangeEnd());
+    private boolean evaluateCompare(Compare compare) {
+        Collection<KeyValue> kvs = selectRange(current, compare.getKey(), compare.getRangeEnd());
         if (kvs.isEmpty()) {
-            return compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, KeyValue.getDefaultInstance());
+            return compare.getTarget() != Compare.CompareTarget.VALUE
+                    && evaluateCompare(compare, KeyValue.getDefaultInstance());
         }
-        return kvs.stream().allMatch(kv -> holds(compare, kv));
+        return kvs.stream().allMatch(kv -> evaluateCompare(compare, kv));
     }
 
-    private static boolean holds(Compare compare, KeyValue kv) {
+    private static boolean evaluateCompare(Compare compare, KeyValue kv) {
         int order = switch (compare.getTarget()) {
             case VERSION -> Long.compare(kv.getVersion(), compare.getVersion());
             case CREATE -> Long.compare(kv.getCreateRevision(), compare.getCreateRevision());

@@ -50,13 +50,13 @@ class ModelTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void the_store_answers_as_the_model_does(long seed) throws IOException {
+    void store_matches_the_reference_model_under_random_commands(long seed) throws IOException {
         try (Run run = new Run(seed)) {
             for (int i = 0; i < BATCHES; i++) {
                 run.applyBatch();
-                run.read();
+                run.compareRandomReads();
                 if (run.random.nextInt(20) == 0) {
-                    run.disturb();
+                    run.injectRandomDisruption();
                 }
             }
             run.crash(); // This also replays all unflushed entries.
@@ -79,24 +79,24 @@ class ModelTest {
 
         void applyBatch() {
             List<Command> batch = new ArrayList<>();
-            List<MessageLite> asked = new ArrayList<>();
+            List<MessageLite> batchRequests = new ArrayList<>();
             List<Object> expected = new ArrayList<>();
             for (int i = 1 + random.nextInt(8); i > 0; i--) {
-                MessageLite request = request();
-                asked.add(request);
-                expected.add(expected(request));
+                MessageLite request = randomRequest();
+                batchRequests.add(request);
+                expected.add(applyToModel(request));
                 batch.add(store.command(kind(request), request));
             }
             log.addAll(batch);
             List<KvResult> results = store.applyAll(batch);
             for (int i = 0; i < results.size(); i++) {
-                assertThat(actual(results.get(i), asked.get(i)))
-                        .as("entry %s: %s", batch.get(i).index(), asked.get(i))
+                assertThat(responseOrError(results.get(i), batchRequests.get(i)))
+                        .as("entry %s: %s", batch.get(i).index(), batchRequests.get(i))
                         .isEqualTo(expected.get(i));
             }
         }
 
-        private MessageLite request() {
+        private MessageLite randomRequest() {
             int choice = random.nextInt(100);
             if (choice < 6) {
                 return requests.grant();
@@ -113,11 +113,11 @@ class ModelTest {
             if (choice < 98) {
                 return requests.txn(model.revision(), model.compactedRevision());
             }
-            long revision = requests.revision(model.revision(), model.compactedRevision());
+            long revision = requests.randomRevision(model.revision(), model.compactedRevision());
             return CompactionRequest.newBuilder().setRevision(revision).build();
         }
 
-        private Object expected(MessageLite request) {
+        private Object applyToModel(MessageLite request) {
             try {
                 if (request instanceof PutRequest put) {
                     return model.put(put);
@@ -136,21 +136,21 @@ class ModelTest {
                 CompactionResponse.Builder response = CompactionResponse.newBuilder();
                 response.getHeaderBuilder().setRevision(model.revision());
                 return response.build();
-            } catch (Model.Refused e) {
+            } catch (Model.RejectedException e) {
                 return e.error;
             }
         }
 
-        void read() {
+        void compareRandomReads() {
             for (int i = 0; i < 5; i++) {
                 RangeRequest range = requests.range(model.revision(), model.compactedRevision());
-                assertThat(actual(store.store().range(range), range))
+                assertThat(responseOrError(store.store().range(range), range))
                         .as("revision %s: %s", model.revision(), range)
-                        .isEqualTo(expected(range));
+                        .isEqualTo(applyToModel(range));
             }
             TxnRequest txn = requests.txn(model.revision(), model.compactedRevision());
             if (KvRequests.isReadOnly(txn)) {
-                assertThat(actual(store.store().txn(txn), txn)).isEqualTo(expected(txn));
+                assertThat(responseOrError(store.store().txn(txn), txn)).isEqualTo(applyToModel(txn));
             }
             compareLeases();
             assertThat(store.store().currentRevision()).isEqualTo(model.revision());
@@ -164,7 +164,7 @@ class ModelTest {
             List<Lease> leases = new ArrayList<>();
             store.store().leases(Long.MIN_VALUE, leases::add);
             assertThat(leases).containsExactlyElementsOf(model.leases());
-            for (long lease : new long[] {requests.lease(), 77}) {
+            for (long lease : new long[] {requests.randomLeaseId(), 77}) {
                 List<ByteString> keys = new ArrayList<>();
                 store.store().leaseKeys(lease, key -> keys.add(ByteString.copyFrom(key)));
                 assertThat(keys).as("keys of lease %s", lease).isEqualTo(model.keys(lease));
@@ -172,24 +172,24 @@ class ModelTest {
         }
 
         void compareHashes() {
-            long revision = requests.revision(model.revision(), model.compactedRevision());
+            long revision = requests.randomRevision(model.revision(), model.compactedRevision());
             KvResult result = store.store().hashKv(revision);
             try {
                 int expected = model.hashKv(revision);
                 HashKVResponse actual = result.toMessage(TestStore.HEADER, HashKVResponse.parser());
                 assertThat(actual.getHash()).as("hash at %s", revision).isEqualTo(expected);
                 assertThat(actual.getCompactRevision()).isEqualTo(model.compactedRevision());
-            } catch (Model.Refused e) {
+            } catch (Model.RejectedException e) {
                 assertThat(result.error()).isEqualTo(e.error);
             }
         }
 
-        void disturb() throws IOException {
+        void injectRandomDisruption() throws IOException {
             switch (random.nextInt(4)) {
                 case 0 -> store.reopen();
                 case 1 -> crash();
                 case 2 -> store.machine().startFlush();
-                default -> move();
+                default -> restoreIntoNewStore();
             }
         }
 
@@ -207,7 +207,7 @@ class ModelTest {
             assertThat(store.store().hash()).isEqualTo(hash);
         }
 
-        private void move() throws IOException {
+        private void restoreIntoNewStore() throws IOException {
             byte[] snapshot = store.snapshot();
             long hash = store.store().hash();
             long index = store.index();
@@ -233,7 +233,7 @@ class ModelTest {
             return request instanceof TxnRequest ? KvCommand.Kind.TXN : KvCommand.Kind.COMPACTION;
         }
 
-        private static Object actual(KvResult result, MessageLite request) {
+        private static Object responseOrError(KvResult result, MessageLite request) {
             return result.isError() ? result.error() : result.toMessage(TestStore.HEADER, parser(request));
         }
 

@@ -28,30 +28,30 @@ class PastReadsTest {
     @TempDir
     Path directory;
 
-    private final TreeMap<Long, List<KeyValue>> seen = new TreeMap<>();
+    private final TreeMap<Long, List<KeyValue>> statesByRevision = new TreeMap<>();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void every_revision_reads_as_it_did_when_it_was_the_newest(long seed) {
+    void read_at_a_past_revision_returns_the_state_at_that_revision(long seed) {
         Random random = new Random(seed);
         try (TestStore store = new TestStore(directory)) {
-            change(store, random, 300);
-            checkPast(store);
+            applyRandomChanges(store, random, 300);
+            checkPastRevisions(store);
 
             long compacted = random.nextLong(100, 200);
             store.compact(compacted);
-            seen.headMap(compacted).clear();
-            int hash = hashAtCompaction(store);
+            statesByRevision.headMap(compacted).clear();
+            int hash = hashAfterCompactedRevision(store);
             store.store().compacted(compacted).toCompletableFuture().join();
-            assertThat(hashAtCompaction(store)).isEqualTo(hash);
+            assertThat(hashAfterCompactedRevision(store)).isEqualTo(hash);
 
             store.reopen();
-            change(store, random, 100);
-            checkPast(store);
+            applyRandomChanges(store, random, 100);
+            checkPastRevisions(store);
         }
     }
 
-    private void change(TestStore store, Random random, int times) {
+    private void applyRandomChanges(TestStore store, Random random, int times) {
         for (int i = 0; i < times; i++) {
             String key = KEYS.get(random.nextInt(random.nextInt(8) == 0 ? KEYS.size() : KEYS.size() - 1));
             int choice = random.nextInt(40);
@@ -60,21 +60,23 @@ class PastReadsTest {
             } else {
                 store.put(key, i + "large".repeat(choice == 1 ? 2000 : choice < 6 ? 300 : 0));
             }
-            seen.put(store.store().currentRevision(), store.range(all()).getKvsList());
+            statesByRevision.put(
+                    store.store().currentRevision(),
+                    store.range(allKeysRequest()).getKvsList());
         }
     }
 
-    private void checkPast(TestStore store) {
-        for (Map.Entry<Long, List<KeyValue>> then : seen.entrySet()) {
-            long revision = then.getKey();
-            assertThat(store.range(all().setRevision(revision)).getKvsList())
+    private void checkPastRevisions(TestStore store) {
+        for (Map.Entry<Long, List<KeyValue>> state : statesByRevision.entrySet()) {
+            long revision = state.getKey();
+            assertThat(store.range(allKeysRequest().setRevision(revision)).getKvsList())
                     .as("all keys at %d", revision)
-                    .isEqualTo(then.getValue());
+                    .isEqualTo(state.getValue());
             for (String key : KEYS) {
-                RangeRequest.Builder one = RangeRequest.newBuilder().setKey(bytes(key));
-                assertThat(store.range(one.setRevision(revision)).getKvsList())
+                RangeRequest.Builder singleKey = RangeRequest.newBuilder().setKey(bytes(key));
+                assertThat(store.range(singleKey.setRevision(revision)).getKvsList())
                         .as("%s at %d", key, revision)
-                        .isEqualTo(then.getValue().stream()
+                        .isEqualTo(state.getValue().stream()
                                 .filter(version -> version.getKey().equals(bytes(key)))
                                 .toList());
             }
@@ -82,9 +84,9 @@ class PastReadsTest {
     }
 
     @Test
-    void compaction_keeps_the_hash_of_its_own_revision() {
+    void compaction_does_not_change_the_hash_at_the_compacted_revision() {
         try (TestStore store = new TestStore(directory)) {
-            change(store, new Random(4), 50);
+            applyRandomChanges(store, new Random(4), 50);
             byte[] before = store.store().hashKv(20).body();
 
             store.compact(20);
@@ -94,11 +96,12 @@ class PastReadsTest {
         }
     }
 
-    private int hashAtCompaction(TestStore store) {
-        return Arrays.hashCode(store.store().hashKv(seen.firstKey() + 1).body());
+    private int hashAfterCompactedRevision(TestStore store) {
+        return Arrays.hashCode(
+                store.store().hashKv(statesByRevision.firstKey() + 1).body());
     }
 
-    private static RangeRequest.Builder all() {
+    private static RangeRequest.Builder allKeysRequest() {
         return RangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
     }
 }

@@ -107,7 +107,7 @@ final class RandomCommands {
                 CheckpointLeasesRequest.newBuilder()
                         .setTerm(currentOrStaleTerm())
                         .addCheckpoints(LeaseCheckpoint.newBuilder()
-                                .setID(requests.lease())
+                                .setID(requests.randomLeaseId())
                                 .setRemainingTTL(random.nextInt(3)))
                         .build();
             case ALARM -> raiseOrClearAlarm();
@@ -143,7 +143,9 @@ final class RandomCommands {
                                 .addPermissions(randomPermission()))
                         .build();
             case SET_TOKEN_KEY ->
-                SetTokenKeyRequest.newBuilder().setTokenKey(requests.value()).build();
+                SetTokenKeyRequest.newBuilder()
+                        .setTokenKey(requests.randomValue())
+                        .build();
             case RAISE_FEATURE_LEVEL ->
                 RaiseFeatureLevelRequest.newBuilder()
                         .setLevel(Math.min(FeatureLevel.SUPPORTED, store.featureLevel() + 1))
@@ -153,8 +155,9 @@ final class RandomCommands {
     }
 
     private PutRequest randomPut() {
-        long lease = requests.lease();
-        PutRequest.Builder put = PutRequest.newBuilder().setKey(requests.key()).setValue(requests.value());
+        long lease = requests.randomLeaseId();
+        PutRequest.Builder put =
+                PutRequest.newBuilder().setKey(requests.randomKey()).setValue(requests.randomValue());
         switch (random.nextInt(12)) {
             case 0 -> {
                 String scope = pick(List.of("prefix/a", "prefix/dir/", "user/alice", "user/bob", "cluster"));
@@ -163,7 +166,7 @@ final class RandomCommands {
                         : "leases=" + (random.nextInt(2) + (scope.equals("cluster") ? 3 : 1));
                 put.setKey(bytes("@sys/limits/" + scope)).setValue(bytes(limit));
             }
-            case 1, 2 -> put.setKey(bytes(TreePaths.session(lease))).setLease(lease);
+            case 1, 2 -> put.setKey(bytes(TreePaths.sessionKey(lease))).setLease(lease);
             case 3 -> put.setValue(bytes("v".repeat(pick(List.of(500, 1024, 1025, 8193)))));
             case 4, 5, 6 -> put.setLease(lease);
             default -> put = requests.put().toBuilder();
@@ -189,15 +192,15 @@ final class RandomCommands {
             write.addGrants(requests.grant());
         }
         while (oneIn(3)) {
-            write.addRemovalsBuilder().setKey(requests.key()).setLastValue(requests.value());
+            write.addRemovalsBuilder().setKey(requests.randomKey()).setLastValue(requests.randomValue());
         }
         return write.build();
     }
 
     private TreeRequest randomTreeRequest() {
         TreeRequest.Builder tree = TreeRequest.newBuilder().setTimeMillis(index);
-        KeyRange sessionKey =
-                KeyRange.of(bytes(TreePaths.session(requests.lease())).toByteArray());
+        KeyRange sessionKey = KeyRange.of(
+                bytes(TreePaths.sessionKey(requests.randomLeaseId())).toByteArray());
         store.scan(
                 sessionKey, 0, session -> tree.setSession(session.getLease()).setAttachment(session.getModRevision()));
         do {
@@ -209,7 +212,7 @@ final class RandomCommands {
                         .setPath(pick(List.of("/a", "/b", "/a/x", "/a/y")))
                         .setVersion(-1)
                         .setNode(Znode.newBuilder()
-                                .setData(requests.value())
+                                .setData(requests.randomValue())
                                 .addAllAcl(Acls.OPEN)
                                 .setOwner(tree.getSession()));
             } while (oneIn(4));
@@ -259,14 +262,14 @@ final class RandomCommands {
 
     private Permission randomPermission() {
         return Permission.newBuilder()
-                .setKey(requests.key())
-                .setRangeEnd(requests.end())
+                .setKey(requests.randomKey())
+                .setRangeEnd(requests.randomRangeEnd())
                 .setPermTypeValue(random.nextInt(3))
                 .build();
     }
 
     private List<Long> randomLeases() {
-        return LongStream.generate(requests::lease)
+        return LongStream.generate(requests::randomLeaseId)
                 .limit(random.nextInt(4))
                 .boxed()
                 .toList();

@@ -48,19 +48,19 @@ final class RandomRequests {
         }
     }
 
-    ByteString key() {
+    ByteString randomKey() {
         return keys.get(random.nextInt(keys.size()));
     }
 
-    ByteString end() {
+    ByteString randomRangeEnd() {
         return switch (random.nextInt(5)) {
             case 0, 1 -> ByteString.EMPTY;
             case 2 -> TestStore.bytes("\0");
-            default -> key();
+            default -> randomKey();
         };
     }
 
-    ByteString value() {
+    ByteString randomValue() {
         int size = switch (random.nextInt(withLargeValues ? 12 : 6)) {
             case 0 -> 0;
             case 6 -> 1024;
@@ -74,61 +74,66 @@ final class RandomRequests {
     }
 
     PutRequest put() {
-        PutRequest.Builder put = PutRequest.newBuilder().setKey(key()).setPrevKv(oneIn(3));
-        if (oneIn(8)) {
+        PutRequest.Builder put = PutRequest.newBuilder().setKey(randomKey()).setPrevKv(randomOneIn(3));
+        if (randomOneIn(8)) {
             put.setIgnoreValue(true);
         } else {
-            put.setValue(value());
+            put.setValue(randomValue());
         }
-        if (oneIn(12)) {
+        if (randomOneIn(12)) {
             put.setIgnoreLease(true);
-        } else if (oneIn(3)) {
-            put.setLease(lease());
+        } else if (randomOneIn(3)) {
+            put.setLease(randomLeaseId());
         }
         return put.build();
     }
 
     /** Returns a random lease ID from a small set, so that the lease usually exists. */
-    long lease() {
-        return oneIn(60) ? 77 : LEASES[random.nextInt(LEASES.length)];
+    long randomLeaseId() {
+        return randomOneIn(60) ? 77 : LEASES[random.nextInt(LEASES.length)];
     }
 
     /** Returns a random lease grant with a TTL too long to expire during a test. Some exceed the maximum TTL. */
     LeaseGrantRequest grant() {
-        long seconds = oneIn(20) ? 9_000_000_001L : 5_000 + random.nextInt(3);
-        return LeaseGrantRequest.newBuilder().setID(lease()).setTTL(seconds).build();
+        long seconds = randomOneIn(20) ? 9_000_000_001L : 5_000 + random.nextInt(3);
+        return LeaseGrantRequest.newBuilder()
+                .setID(randomLeaseId())
+                .setTTL(seconds)
+                .build();
     }
 
     LeaseRevokeRequest revocation() {
-        return LeaseRevokeRequest.newBuilder().setID(oneIn(20) ? 0 : lease()).build();
+        return LeaseRevokeRequest.newBuilder()
+                .setID(randomOneIn(20) ? 0 : randomLeaseId())
+                .build();
     }
 
     DeleteRangeRequest delete() {
         return DeleteRangeRequest.newBuilder()
-                .setKey(key())
-                .setRangeEnd(oneIn(2) ? ByteString.EMPTY : end())
-                .setPrevKv(oneIn(2))
+                .setKey(randomKey())
+                .setRangeEnd(randomOneIn(2) ? ByteString.EMPTY : randomRangeEnd())
+                .setPrevKv(randomOneIn(2))
                 .build();
     }
 
     RangeRequest range(long newest, long compacted) {
         RangeRequest.Builder range = RangeRequest.newBuilder()
-                .setKey(key())
-                .setRangeEnd(end())
-                .setKeysOnly(oneIn(4))
-                .setCountOnly(oneIn(6))
-                .setSerializable(oneIn(3));
-        if (oneIn(2)) {
+                .setKey(randomKey())
+                .setRangeEnd(randomRangeEnd())
+                .setKeysOnly(randomOneIn(4))
+                .setCountOnly(randomOneIn(6))
+                .setSerializable(randomOneIn(3));
+        if (randomOneIn(2)) {
             range.setLimit(random.nextInt(6));
         }
-        if (oneIn(2)) {
-            range.setRevision(revision(newest, compacted));
+        if (randomOneIn(2)) {
+            range.setRevision(randomRevision(newest, compacted));
         }
-        if (oneIn(3)) {
+        if (randomOneIn(3)) {
             range.setSortOrderValue(random.nextInt(3)).setSortTargetValue(random.nextInt(5));
         }
-        if (oneIn(4)) {
-            long bound = revision(newest, compacted);
+        if (randomOneIn(4)) {
+            long bound = randomRevision(newest, compacted);
             switch (random.nextInt(4)) {
                 case 0 -> range.setMinModRevision(bound);
                 case 1 -> range.setMaxModRevision(bound);
@@ -153,18 +158,18 @@ final class RandomRequests {
     TxnRequest.Builder txn(long newest, long compacted, int depth) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = random.nextInt(3); i > 0; i--) {
-            txn.addCompare(compare(newest, compacted));
+            txn.addCompare(randomCompare(newest, compacted));
         }
         for (int i = random.nextInt(4); i > 0; i--) {
-            txn.addSuccess(op(newest, compacted, depth));
+            txn.addSuccess(randomOp(newest, compacted, depth));
         }
         for (int i = random.nextInt(4); i > 0; i--) {
-            txn.addFailure(op(newest, compacted, depth));
+            txn.addFailure(randomOp(newest, compacted, depth));
         }
         return txn;
     }
 
-    private RequestOp op(long newest, long compacted, int depth) {
+    private RequestOp randomOp(long newest, long compacted, int depth) {
         RequestOp.Builder op = RequestOp.newBuilder();
         switch (random.nextInt(depth > 0 ? 8 : 6)) {
             case 0, 1 -> op.setRequestRange(range(newest, compacted));
@@ -175,31 +180,31 @@ final class RandomRequests {
         return op.build();
     }
 
-    private Compare compare(long newest, long compacted) {
+    private Compare randomCompare(long newest, long compacted) {
         Compare.Builder compare = Compare.newBuilder()
-                .setKey(key())
+                .setKey(randomKey())
                 .setResultValue(random.nextInt(4))
                 .setTargetValue(random.nextInt(5));
-        if (oneIn(3)) {
-            compare.setRangeEnd(end());
+        if (randomOneIn(3)) {
+            compare.setRangeEnd(randomRangeEnd());
         }
         switch (compare.getTarget()) {
             case VERSION -> compare.setVersion(random.nextInt(3));
-            case CREATE -> compare.setCreateRevision(oneIn(3) ? 0 : revision(newest, compacted));
-            case MOD -> compare.setModRevision(oneIn(3) ? 0 : revision(newest, compacted));
-            case VALUE -> compare.setValue(value());
-            default -> compare.setLease(oneIn(2) ? 0 : lease());
+            case CREATE -> compare.setCreateRevision(randomOneIn(3) ? 0 : randomRevision(newest, compacted));
+            case MOD -> compare.setModRevision(randomOneIn(3) ? 0 : randomRevision(newest, compacted));
+            case VALUE -> compare.setValue(randomValue());
+            default -> compare.setLease(randomOneIn(2) ? 0 : randomLeaseId());
         }
         return compare.build();
     }
 
     /** Returns a random revision that is usually readable, but sometimes compacted or in the future. */
-    long revision(long newest, long compacted) {
+    long randomRevision(long newest, long compacted) {
         long oldest = Math.max(1, compacted);
         return oldest - 1 + random.nextInt((int) (newest - oldest) + 3);
     }
 
-    private boolean oneIn(int bound) {
+    private boolean randomOneIn(int bound) {
         return random.nextInt(bound) == 0;
     }
 }

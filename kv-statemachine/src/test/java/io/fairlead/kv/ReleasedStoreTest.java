@@ -33,7 +33,7 @@ class ReleasedStoreTest {
     @TempDir
     Path directory;
 
-    private static byte[] sample() throws IOException {
+    private static byte[] readSampleSnapshot() throws IOException {
         String name = "/store-without-leases.snapshot.gz";
         try (InputStream file = Objects.requireNonNull(ReleasedStoreTest.class.getResourceAsStream(name))) {
             return new GZIPInputStream(file).readAllBytes();
@@ -41,13 +41,13 @@ class ReleasedStoreTest {
     }
 
     @Test
-    void its_directory_opens_whole() throws IOException {
+    void data_directory_of_the_first_release_opens_intact() throws IOException {
         Path database = Files.createDirectories(directory.resolve("kv/db-1"));
         Files.writeString(directory.resolve("kv/CURRENT"), "db-1\n");
-        FileStream.read(new ByteArrayInputStream(sample()), database);
+        FileStream.read(new ByteArrayInputStream(readSampleSnapshot()), database);
 
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
-            checkWhole(store);
+            assertSampleIsIntact(store);
             checkLeases(store);
             store.reopen();
             assertThat(store.get("key-1").getKvs(0).getValue()).isEqualTo(bytes("value-21"));
@@ -55,16 +55,16 @@ class ReleasedStoreTest {
     }
 
     @Test
-    void its_snapshot_is_restored_whole() throws IOException {
+    void snapshot_of_the_first_release_is_restored_intact() throws IOException {
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
-            store.restore(sample(), INDEX);
+            store.restore(readSampleSnapshot(), INDEX);
 
-            checkWhole(store);
+            assertSampleIsIntact(store);
             checkLeases(store);
         }
     }
 
-    private static void checkWhole(TestStore store) {
+    private static void assertSampleIsIntact(TestStore store) {
         assertThat(store.store().hash()).isEqualTo(HASH);
         assertThat(store.store().currentRevision()).isEqualTo(43);
         assertThat(store.store().compactedRevision()).isEqualTo(30);

@@ -117,9 +117,9 @@ class RetentionBoundaryTest {
     @Test
     void revision_retention_keeps_exactly_the_configured_count() {
         Retention retention = Retention.ofRevisions(10);
-        assertThat(retention.unneeded(0, 9)).isZero();
-        assertThat(retention.unneeded(0, 10)).isZero();
-        assertThat(retention.unneeded(0, 11)).isEqualTo(1);
+        assertThat(retention.pollCompactionRevision(0, 9)).isZero();
+        assertThat(retention.pollCompactionRevision(0, 10)).isZero();
+        assertThat(retention.pollCompactionRevision(0, 11)).isEqualTo(1);
     }
 
     @ParameterizedTest
@@ -128,14 +128,16 @@ class RetentionBoundaryTest {
         long age = Duration.ofHours(3).toNanos();
         long hour = Duration.ofHours(1).toNanos();
         Retention retention = Retention.ofTime(Duration.ofNanos(age));
-        assertThat(retention.unneeded(startNanos, 10)).isZero();
-        assertThat(retention.unneeded(startNanos + 1, 11)).isZero();
-        assertThat(retention.unneeded(startNanos + hour, 20)).isZero();
-        assertThat(retention.unneeded(startNanos + hour + 1, 21)).isZero();
-        assertThat(retention.unneeded(startNanos + age - 1, 30)).isZero();
-        assertThat(retention.unneeded(startNanos + age, 31)).isEqualTo(10);
-        assertThat(retention.unneeded(startNanos + age + hour - 1, 40)).isZero();
-        assertThat(retention.unneeded(startNanos + age + hour, 41)).isEqualTo(20);
+        assertThat(retention.pollCompactionRevision(startNanos, 10)).isZero();
+        assertThat(retention.pollCompactionRevision(startNanos + 1, 11)).isZero();
+        assertThat(retention.pollCompactionRevision(startNanos + hour, 20)).isZero();
+        assertThat(retention.pollCompactionRevision(startNanos + hour + 1, 21)).isZero();
+        assertThat(retention.pollCompactionRevision(startNanos + age - 1, 30)).isZero();
+        assertThat(retention.pollCompactionRevision(startNanos + age, 31)).isEqualTo(10);
+        assertThat(retention.pollCompactionRevision(startNanos + age + hour - 1, 40))
+                .isZero();
+        assertThat(retention.pollCompactionRevision(startNanos + age + hour, 41))
+                .isEqualTo(20);
     }
 
     /** Opens a store in which every revision overwrites one key, and puts or deletes another. */

@@ -42,7 +42,7 @@ class RevisionTimesTest {
     }
 
     @Test
-    void a_moment_has_the_newest_revision_of_its_time() {
+    void lookup_by_time_returns_the_newest_revision_at_that_time() {
         long first = put("a", NOON);
         long second = put("b", NOON + 60_000);
         long third = put("c", NOON + 120_000);
@@ -55,7 +55,7 @@ class RevisionTimesTest {
     }
 
     @Test
-    void a_revision_knows_when_it_was_made_to_a_second() {
+    void revision_timestamps_have_a_resolution_of_one_second() {
         long first = put("a", NOON);
         long sameSecond = put("b", NOON + 700);
         long later = put("c", NOON + 5_000);
@@ -66,25 +66,25 @@ class RevisionTimesTest {
     }
 
     @Test
-    void a_member_whose_clock_is_a_little_behind_does_not_turn_time_back() {
+    void slightly_slow_clock_does_not_move_revision_times_backwards() {
         put("a", NOON);
-        long behind = put("b", NOON - 3_000);
+        long fromSlowClock = put("b", NOON - 3_000);
 
-        assertThat(store.store().revisionAt(NOON)).isEqualTo(behind);
+        assertThat(store.store().revisionAt(NOON)).isEqualTo(fromSlowClock);
     }
 
     @Test
-    void a_clock_that_was_a_year_ahead_does_not_stop_time_for_a_year() {
+    void revision_times_recover_after_a_clock_was_a_year_ahead() {
         put("a", NOON + TimeUnit.DAYS.toMillis(365));
-        long mended = put("b", NOON);
+        long afterCorrection = put("b", NOON);
         put("c", NOON + 60_000);
 
-        assertThat(store.store().timeOf(mended)).isEqualTo(NOON);
-        assertThat(store.store().revisionAt(NOON + 30_000)).isEqualTo(mended);
+        assertThat(store.store().timeOf(afterCorrection)).isEqualTo(NOON);
+        assertThat(store.store().revisionAt(NOON + 30_000)).isEqualTo(afterCorrection);
     }
 
     @Test
-    void times_outlive_a_restart_and_go_with_what_is_compacted() throws Exception {
+    void revision_times_survive_a_restart_and_are_removed_by_compaction() throws Exception {
         for (int i = 0; i < 10; i++) {
             put("a", NOON + i * 10_000L);
         }

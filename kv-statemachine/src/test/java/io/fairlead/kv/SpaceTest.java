@@ -55,7 +55,7 @@ class SpaceTest {
     }
 
     private KvResult propose(KvCommand.Kind kind, MessageLite request) {
-        return cluster.get(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)));
+        return cluster.awaitResult(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)));
     }
 
     private Quota quota() {
@@ -69,10 +69,10 @@ class SpaceTest {
                 .build();
     }
 
-    private int fill(Quota quota) {
+    private int fillToQuota(Quota quota) {
         for (int i = 0; i < 100; i++) {
             PutRequest put = put("big/" + i, VALUE_BYTES);
-            if (!quota.admits(KvCommand.Kind.PUT, put)) {
+            if (!quota.tryAdmit(KvCommand.Kind.PUT, put)) {
                 return i;
             }
             assertThat(propose(KvCommand.Kind.PUT, put).isError()).isFalse();
@@ -90,30 +90,31 @@ class SpaceTest {
     }
 
     @Test
-    void a_full_store_takes_deletes_and_compactions_and_then_puts_again() {
+    void full_store_accepts_puts_again_after_deletion_and_compaction() {
         Quota quota = quota();
-        assertThat(fill(quota)).isBetween(18, 24);
+        assertThat(fillToQuota(quota)).isBetween(18, 24);
 
-        assertThat(cluster.get(quota.refuse(put("big/next", VALUE_BYTES))).error())
+        assertThat(cluster.awaitResult(quota.reject(put("big/next", VALUE_BYTES)))
+                        .error())
                 .isEqualTo(KvError.NO_SPACE);
         // The alarm stays active while the rejected write would still exceed the quota.
-        cluster.pass(Duration.ofMinutes(1));
+        cluster.advanceTime(Duration.ofMinutes(1));
         assertThat(propose(KvCommand.Kind.PUT, put("small", 1)).error()).isEqualTo(KvError.NO_SPACE);
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(bytes("big/"))
                 .setRangeEnd(bytes("big0"))
                 .build();
-        assertThat(quota.admits(KvCommand.Kind.DELETE_RANGE, delete)).isTrue();
+        assertThat(quota.tryAdmit(KvCommand.Kind.DELETE_RANGE, delete)).isTrue();
         assertThat(propose(KvCommand.Kind.DELETE_RANGE, delete).isError()).isFalse();
         compact();
 
         awaitAlarmCleared();
-        assertThat(quota.admits(KvCommand.Kind.PUT, put("small", 1))).isTrue();
+        assertThat(quota.tryAdmit(KvCommand.Kind.PUT, put("small", 1))).isTrue();
         assertThat(propose(KvCommand.Kind.PUT, put("small", 1)).isError()).isFalse();
     }
 
     @Test
-    void an_alarm_that_an_operator_raised_is_his_to_lower() {
+    void alarm_raised_by_an_operator_is_not_cleared_automatically() {
         Quota quota = quota();
         AlarmRequest alarm = AlarmRequest.newBuilder()
                 .setAction(AlarmAction.ACTIVATE)
@@ -122,7 +123,7 @@ class SpaceTest {
                 .build();
         propose(KvCommand.Kind.ALARM, alarm);
 
-        cluster.pass(Duration.ofMinutes(1));
+        cluster.advanceTime(Duration.ofMinutes(1));
 
         assertThat(cluster.member(3).machine.store().alarms())
                 .containsExactly(AlarmMember.newBuilder()
@@ -145,7 +146,7 @@ class SpaceTest {
     private void awaitAlarmCleared() {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (!alarms().isEmpty() && System.nanoTime() - deadline < 0) {
-            cluster.pass(Duration.ofMillis(10));
+            cluster.advanceTime(Duration.ofMillis(10));
         }
         assertThat(alarms()).isEmpty();
     }
@@ -175,39 +176,39 @@ class SpaceTest {
             raiseFeatureLevel();
         }
         Quota raising = quota();
-        fill(raising);
-        cluster.get(raising.refuse(put("big/next", VALUE_BYTES)));
+        fillToQuota(raising);
+        cluster.awaitResult(raising.reject(put("big/next", VALUE_BYTES)));
         raising.close();
         assertThat(alarms()).hasSize(1);
         try (Quota other = quotaOf(1, QUOTA_BYTES)) {
             deleteAndCompact();
 
             awaitAlarmCleared();
-            assertThat(other.admits(KvCommand.Kind.PUT, put("small", 1))).isTrue();
+            assertThat(other.tryAdmit(KvCommand.Kind.PUT, put("small", 1))).isTrue();
         }
         assertThat(cluster.member(3).machine.store().alarmOrigins()).isEmpty();
     }
 
     @Test
-    void a_member_with_a_larger_quota_does_not_clear_the_alarm() {
+    void member_with_a_larger_quota_does_not_clear_the_alarm() {
         raiseFeatureLevel();
         Quota larger = quotaOf(1, 10 * QUOTA_BYTES);
         Quota raising = quota();
-        fill(raising);
-        cluster.get(raising.refuse(put("big/next", VALUE_BYTES)));
+        fillToQuota(raising);
+        cluster.awaitResult(raising.reject(put("big/next", VALUE_BYTES)));
 
-        cluster.pass(Duration.ofMinutes(1));
+        cluster.advanceTime(Duration.ofMinutes(1));
 
         assertThat(alarms()).hasSize(1);
         larger.close();
     }
 
     @Test
-    void an_alarm_that_an_operator_confirms_survives_free_space_and_a_restart() {
+    void alarm_that_an_operator_confirms_survives_free_space_and_a_restart() {
         raiseFeatureLevel();
         Quota raising = quota();
-        fill(raising);
-        cluster.get(raising.refuse(put("big/next", VALUE_BYTES)));
+        fillToQuota(raising);
+        cluster.awaitResult(raising.reject(put("big/next", VALUE_BYTES)));
         AlarmOrigin origin = cluster.member(3).machine.store().alarmOrigins().get(0);
         propose(
                 KvCommand.Kind.ALARM,
@@ -223,7 +224,7 @@ class SpaceTest {
         propose(
                 KvCommand.Kind.QUOTA_ALARM,
                 QuotaAlarmRequest.newBuilder().setOrigin(origin).setClears(true).build());
-        cluster.pass(Duration.ofMinutes(1));
+        cluster.advanceTime(Duration.ofMinutes(1));
 
         assertThat(alarms()).hasSize(1);
         assertThat(cluster.member(1).machine.store().hash())
@@ -232,17 +233,17 @@ class SpaceTest {
     }
 
     @Test
-    void a_store_with_one_small_key_fits_into_a_tiny_quota() {
+    void store_with_one_small_key_fits_into_a_tiny_quota() {
         propose(KvCommand.Kind.PUT, put("a", 4096));
         try (Quota tiny = quotaOf(2, 32 << 10)) {
-            cluster.pass(Duration.ofSeconds(2));
+            cluster.advanceTime(Duration.ofSeconds(2));
 
-            assertThat(tiny.admits(KvCommand.Kind.PUT, put("a", 4096))).isTrue();
+            assertThat(tiny.tryAdmit(KvCommand.Kind.PUT, put("a", 4096))).isTrue();
         }
     }
 
-    private void keep(Retention one, Retention two, Retention three) {
-        Retention[] retentions = {one, two, three};
+    private void startAutoCompaction(Retention first, Retention second, Retention third) {
+        Retention[] retentions = {first, second, third};
         for (int i = 0; i < 3; i++) {
             FakeCluster.Member member = cluster.members.get(i);
             var unused =
@@ -253,14 +254,14 @@ class SpaceTest {
     private void putEveryMinute(int minutes) {
         for (int i = 0; i < minutes; i++) {
             propose(KvCommand.Kind.PUT, put("a", 1));
-            cluster.pass(Duration.ofMinutes(1));
+            cluster.advanceTime(Duration.ofMinutes(1));
         }
     }
 
     @Test
-    void what_is_older_than_two_hours_is_compacted_every_hour_whoever_leads() {
+    void periodic_compaction_keeps_two_hours_of_history_across_leader_changes() {
         Duration time = Duration.ofHours(2);
-        keep(Retention.ofTime(time), Retention.ofTime(time), Retention.ofTime(time));
+        startAutoCompaction(Retention.ofTime(time), Retention.ofTime(time), Retention.ofTime(time));
 
         putEveryMinute(119);
         assertThat(cluster.member(3).machine.store().compactedRevision()).isLessThanOrEqualTo(1);
@@ -274,8 +275,8 @@ class SpaceTest {
     }
 
     @Test
-    void the_last_revisions_are_kept_if_these_are_to_count() {
-        keep(Retention.ofRevisions(100), Retention.ofRevisions(100), Retention.ofRevisions(100));
+    void revision_based_compaction_keeps_the_configured_number_of_revisions() {
+        startAutoCompaction(Retention.ofRevisions(100), Retention.ofRevisions(100), Retention.ofRevisions(100));
 
         putEveryMinute(200);
 
@@ -284,7 +285,7 @@ class SpaceTest {
 
     @Test
     void nothing_is_compacted_if_all_history_is_kept() {
-        keep(Retention.OF_ALL, Retention.OF_ALL, Retention.OF_ALL);
+        startAutoCompaction(Retention.KEEP_ALL, Retention.KEEP_ALL, Retention.KEEP_ALL);
 
         putEveryMinute(10);
 

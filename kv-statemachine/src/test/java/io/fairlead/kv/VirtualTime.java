@@ -36,7 +36,7 @@ public final class VirtualTime implements Clock {
 
         void resume() {
             paused = false;
-            missed.forEach(work -> after(0, this, work));
+            missed.forEach(work -> scheduleAfter(0, this, work));
             missed.clear();
         }
 
@@ -62,7 +62,7 @@ public final class VirtualTime implements Clock {
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
             boolean[] cancelled = {false};
-            after(delayNanos, machine, () -> {
+            scheduleAfter(delayNanos, machine, () -> {
                 if (!closed && !cancelled[0]) {
                     task.run();
                 }
@@ -81,11 +81,11 @@ public final class VirtualTime implements Clock {
         }
     }
 
-    void after(long delayNanos, Machine machine, Runnable work) {
+    void scheduleAfter(long delayNanos, Machine machine, Runnable work) {
         tasks.add(new Task(now + delayNanos, count++, machine, work));
     }
 
-    public void pass(Duration duration) {
+    public void advance(Duration duration) {
         long until = now + duration.toNanos();
         while (!tasks.isEmpty() && tasks.peek().atNanos <= until) {
             Task next = tasks.remove();

@@ -31,7 +31,7 @@ import java.util.List;
  * @param groupId the ID of the group that receives the state
  */
 public record ClusterSeed(long clusterId, long configuredId, List<Member> voters, long groupId) {
-    private static final EntryId FIRST = new EntryId(1, 1);
+    private static final EntryId FIRST_ENTRY = new EntryId(1, 1);
     private static final int SEGMENT_BYTES = 1 << 20; // A small segment is enough, because the log starts empty.
 
     /**
@@ -65,7 +65,8 @@ public record ClusterSeed(long clusterId, long configuredId, List<Member> voters
         Stores stores = new FileStores();
         MemberFile.Origin origin = new MemberFile.Origin(configuredId, incarnation);
         String directory = OfflineGroups.directoryOf(groupId);
-        SnapshotMeta draft = new SnapshotMeta(clusterId, FIRST, Configuration.ofVoters(voters), FIRST.index(), 0, 0);
+        SnapshotMeta draft =
+                new SnapshotMeta(clusterId, FIRST_ENTRY, Configuration.ofVoters(voters), FIRST_ENTRY.index(), 0, 0);
         try (SnapshotStore snapshots = stores.openSnapshots(disk, directory + "/snapshot");
                 SnapshotStore.Draft snapshot = snapshots.create(draft)) {
             state.writeTo(snapshot.stream());
@@ -74,7 +75,8 @@ public record ClusterSeed(long clusterId, long configuredId, List<Member> voters
         Stores.LogSettings settings =
                 new Stores.LogSettings(SEGMENT_BYTES, 0, configuredId, groupId, memberId, incarnation);
         try (LogStore log = stores.openLog(disk, directory + "/log", settings)) {
-            log.append(new LogStore.Write(FIRST, 0, List.of(), new HardState(FIRST.term(), 0, FIRST.index())));
+            log.append(new LogStore.Write(
+                    FIRST_ENTRY, 0, List.of(), new HardState(FIRST_ENTRY.term(), 0, FIRST_ENTRY.index())));
             log.sync();
         }
         new MemberFile(clusterId, memberId, incarnation, origin, false, false).write(disk);

@@ -58,7 +58,7 @@ public final class DisasterRecovery implements AutoCloseable {
     public static DisasterRecovery open(Path dataDirectory) throws IOException {
         if (MemberFile.read(NioDisk.readOnly(dataDirectory)).isEmpty()) {
             // Fail before locking, so that no lock file is created in an unrelated directory.
-            throw noMember(dataDirectory.toString());
+            throw notADataDirectory(dataDirectory.toString());
         }
         return open(new NioDisk(dataDirectory));
     }
@@ -73,16 +73,16 @@ public final class DisasterRecovery implements AutoCloseable {
     public static DisasterRecovery open(Disk disk) throws IOException {
         AutoCloseable lock = disk.lock("LOCK");
         try {
-            MemberFile found = MemberFile.read(disk).orElseThrow(() -> noMember("this directory"));
-            MemberFile member = OfflineGroups.finish(disk, new FileStores(), found);
+            MemberFile found = MemberFile.read(disk).orElseThrow(() -> notADataDirectory("this directory"));
+            MemberFile member = OfflineGroups.finishDisasterRecovery(disk, new FileStores(), found);
             return new DisasterRecovery(disk, lock, member, Survivor.in(disk));
         } catch (IOException | RuntimeException e) {
-            release(lock);
+            releaseLock(lock);
             throw e;
         }
     }
 
-    private static IOException noMember(String directory) {
+    private static IOException notADataDirectory(String directory) {
         return new IOException(directory + " is not a member's data directory: it has no file 'member'");
     }
 
@@ -137,7 +137,7 @@ public final class DisasterRecovery implements AutoCloseable {
      * @throws IOException if an I/O error occurs; open the directory again to see whether it was recovered
      */
     public long forceNewCluster(LongSupplier randomness) throws IOException {
-        List<String> objections = RecoveryPlan.objectionsTo(survivor);
+        List<String> objections = RecoveryPlan.findProblemsWithSurvivor(survivor);
         if (!objections.isEmpty()) {
             throw new InvalidConfigException(objections);
         }
@@ -147,24 +147,24 @@ public final class DisasterRecovery implements AutoCloseable {
                 || clusterId == member.origin().clusterId()) {
             clusterId = randomness.getAsLong();
         }
-        MemberFile recovered = member.recovered(clusterId, randomness.getAsLong());
+        MemberFile recovered = member.withRecoveryStarted(clusterId, randomness.getAsLong());
         log.warn(
                 "disaster recovery: {} becomes the only voter of the new cluster {}",
                 member,
                 Long.toHexString(clusterId));
         // After this write the directory belongs to the new cluster, even if the process crashes.
         recovered.write(disk);
-        OfflineGroups.finish(disk, new FileStores(), recovered);
+        OfflineGroups.finishDisasterRecovery(disk, new FileStores(), recovered);
         return clusterId;
     }
 
     /** Releases the lock on the data directory. */
     @Override
     public void close() {
-        release(lock);
+        releaseLock(lock);
     }
 
-    private static void release(AutoCloseable lock) {
+    private static void releaseLock(AutoCloseable lock) {
         try {
             lock.close();
         } catch (Exception e) {

@@ -78,10 +78,11 @@ public record Membership(List<Member> voters, List<Member> learners, boolean lea
      * @throws InvalidConfigException if no member has this ID
      */
     public String addressOf(long memberId) {
-        return all().filter(member -> member.id() == memberId)
+        return allMembers()
+                .filter(member -> member.id() == memberId)
                 .findFirst()
                 .map(Member::address)
-                .orElseThrow(() -> new InvalidConfigException(List.of(notAmong(memberId))));
+                .orElseThrow(() -> new InvalidConfigException(List.of(unknownMemberMessage(memberId))));
     }
 
     /**
@@ -91,9 +92,9 @@ public record Membership(List<Member> voters, List<Member> learners, boolean lea
      * @param address the address at which the other members reach the voter
      */
     public Membership withVoter(long id, String address) {
-        List<Member> more = new ArrayList<>(voters);
-        more.add(Member.of(id, address));
-        return new Membership(more, learners, leaderLease);
+        List<Member> newVoters = new ArrayList<>(voters);
+        newVoters.add(Member.of(id, address));
+        return new Membership(newVoters, learners, leaderLease);
     }
 
     /**
@@ -126,20 +127,20 @@ public record Membership(List<Member> voters, List<Member> learners, boolean lea
                 present.leaderLease());
     }
 
-    private Stream<Member> all() {
+    private Stream<Member> allMembers() {
         return Stream.concat(voters.stream(), learners.stream());
     }
 
-    private String notAmong(long memberId) {
-        return UnknownMemberMessage.these(memberId, all().toList());
+    private String unknownMemberMessage(long memberId) {
+        return UnknownMemberMessage.format(memberId, allMembers().toList());
     }
 
     /** Returns the problems that prevent bootstrapping a group with these members, each with its remedy. */
-    List<String> problems() {
+    List<String> findProblems() {
         List<String> problems = new ArrayList<>();
         TreeSet<Long> ids = new TreeSet<>();
         TreeSet<String> addresses = new TreeSet<>();
-        all().forEach(member -> {
+        allMembers().forEach(member -> {
             if (!ids.add(member.id())) {
                 problems.add("member " + Long.toUnsignedString(member.id())
                         + " is listed twice: give every member a unique ID and one role, voter or learner");

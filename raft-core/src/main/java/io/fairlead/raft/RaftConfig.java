@@ -160,8 +160,8 @@ public final class RaftConfig {
      * another member. With a value much longer than an election, a leader change causes no such failures.
      */
     public Duration leaderPatience() {
-        Duration set = values.leaderPatience;
-        return set == null || set.compareTo(requestTimeout()) > 0 ? requestTimeout() : set;
+        Duration configured = values.leaderPatience;
+        return configured == null || configured.compareTo(requestTimeout()) > 0 ? requestTimeout() : configured;
     }
 
     /**
@@ -532,26 +532,26 @@ public final class RaftConfig {
                 problems.add("request-timeout is " + requestTimeout.toMillis()
                         + "ms, must be at least election-timeout, or requests fail during every election");
             }
-            atLeast(problems, "max-entry-bytes", maxEntryBytes, 1024);
-            atLeast(problems, "max-append-bytes", maxAppendBytes, 1);
-            atLeast(problems, "max-inflight-messages", maxInflightMessages, 1);
-            atLeast(problems, "max-inflight-bytes", maxInflightBytes, 1);
-            atLeast(problems, "max-uncommitted-bytes", maxUncommittedBytes, 1);
-            atLeast(problems, "max-pending-proposals", maxPendingProposals, 1);
-            atLeast(problems, "max-pending-bytes", maxPendingBytes, 1);
-            atLeast(problems, "log-cache-bytes", logCacheBytes, 0);
-            atLeast(problems, "segment-bytes", segmentBytes, 4096);
-            atLeast(problems, "snapshot-every-entries", snapshotEveryEntries, 1);
-            atLeast(problems, "snapshot-bytes-per-second", snapshotBytesPerSecond, 64 << 10);
-            atLeast(problems, "retained-entries", retainedEntries, 0);
-            atLeast(problems, "retained-bytes", retainedBytes, 0);
+            checkMinimum(problems, "max-entry-bytes", maxEntryBytes, 1024);
+            checkMinimum(problems, "max-append-bytes", maxAppendBytes, 1);
+            checkMinimum(problems, "max-inflight-messages", maxInflightMessages, 1);
+            checkMinimum(problems, "max-inflight-bytes", maxInflightBytes, 1);
+            checkMinimum(problems, "max-uncommitted-bytes", maxUncommittedBytes, 1);
+            checkMinimum(problems, "max-pending-proposals", maxPendingProposals, 1);
+            checkMinimum(problems, "max-pending-bytes", maxPendingBytes, 1);
+            checkMinimum(problems, "log-cache-bytes", logCacheBytes, 0);
+            checkMinimum(problems, "segment-bytes", segmentBytes, 4096);
+            checkMinimum(problems, "snapshot-every-entries", snapshotEveryEntries, 1);
+            checkMinimum(problems, "snapshot-bytes-per-second", snapshotBytesPerSecond, 64 << 10);
+            checkMinimum(problems, "retained-entries", retainedEntries, 0);
+            checkMinimum(problems, "retained-bytes", retainedBytes, 0);
             if (!problems.isEmpty()) {
                 throw new InvalidConfigException(problems);
             }
             return new RaftConfig(new Builder(this));
         }
 
-        private static void atLeast(List<String> problems, String name, long value, long minimum) {
+        private static void checkMinimum(List<String> problems, String name, long value, long minimum) {
             if (value < minimum) {
                 problems.add(name + " is " + value + ", must be at least " + minimum);
             }

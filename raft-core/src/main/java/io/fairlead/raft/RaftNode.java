@@ -3,7 +3,7 @@ package io.fairlead.raft;
 import io.fairlead.raft.message.Configuration.Sessions;
 import io.fairlead.raft.runtime.Host;
 import io.fairlead.raft.runtime.OfflineGroups;
-import io.fairlead.raft.runtime.OneThread;
+import io.fairlead.raft.runtime.SingleThreadWorkers;
 import io.fairlead.raft.runtime.SystemClock;
 import io.fairlead.raft.runtime.ThreadWorkers;
 import io.fairlead.raft.session.SessionConfig;
@@ -131,7 +131,7 @@ public final class RaftNode implements AutoCloseable {
     }
 
     private <R> RaftGroup<R> open(long groupId, Membership initial, StateMachine<R> stateMachine, Sessions sessions) {
-        List<String> problems = initial.problems();
+        List<String> problems = initial.findProblems();
         if (!problems.isEmpty()) {
             throw new InvalidConfigException(problems);
         }
@@ -240,7 +240,7 @@ public final class RaftNode implements AutoCloseable {
      */
     @Override
     public void close() {
-        host.checkMayAwaitStop();
+        host.checkCloseWouldNotDeadlock();
         host.beginClose(config.shutdownPatience()).join();
         transport.close();
         host.closeWorkers();
@@ -366,7 +366,7 @@ public final class RaftNode implements AutoCloseable {
          * @return this builder
          */
         public Builder onOneThread() {
-            return workers(new OneThread("raft-node"));
+            return workers(new SingleThreadWorkers("raft-node"));
         }
 
         /**
@@ -459,7 +459,7 @@ public final class RaftNode implements AutoCloseable {
             files.createDirectories("");
             AutoCloseable lock = files.lock("LOCK");
             try {
-                MemberFile member = OfflineGroups.finish(
+                MemberFile member = OfflineGroups.finishDisasterRecovery(
                         files, stores, MemberFile.openOrCreate(files, clusterId, memberId, randomness));
                 Host host = new Host(
                         memberId,

@@ -39,35 +39,35 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
 
     /** {@return the reasons why this plan must not be executed, each with its remedy; empty if there are none} */
     public List<String> objections() {
-        List<String> objections = objectionsTo(base);
-        checkOthers(objections);
-        checkEverybodyIsAccountedFor(objections);
+        List<String> objections = findProblemsWithSurvivor(base);
+        checkOtherSurvivors(objections);
+        checkAllVotersAccountedFor(objections);
         if (!base.groups().isEmpty() && base.groups().stream().allMatch(this::hasQuorum)) {
-            objections.add("the surviving members (" + hex(present()) + ") are a majority in every group:"
+            objections.add("the surviving members (" + hex(survivorIds()) + ") are a majority in every group:"
                     + " start them instead, and no data is lost");
         }
         return objections;
     }
 
     /** Returns the reasons why a new cluster cannot be started from the data of {@code base}. */
-    static List<String> objectionsTo(Survivor base) {
+    static List<String> findProblemsWithSurvivor(Survivor base) {
         List<String> objections = new ArrayList<>();
         if (base.groups().isEmpty()) {
             objections.add("the data directory has no groups: there is nothing to recover");
         }
         for (GroupState group : base.groups()) {
             if (!group.damage().isEmpty()) {
-                objections.add(name(group) + " is corrupt on this member: " + group.damage()
+                objections.add(groupName(group) + " is corrupt on this member: " + group.damage()
                         + "; use another surviving member, or restore this directory from a backup");
             } else if (!group.configuration().contains(base.memberId())) {
-                objections.add(name(group) + " does not contain member " + hex(base.memberId())
+                objections.add(groupName(group) + " does not contain member " + hex(base.memberId())
                         + " (it was removed, or never received the membership); use another surviving member");
             }
         }
         return objections;
     }
 
-    private void checkOthers(List<String> objections) {
+    private void checkOtherSurvivors(List<String> objections) {
         for (Survivor other : others) {
             if (other.clusterId() != base.clusterId()) {
                 objections.add("member " + hex(other.memberId()) + " belongs to cluster " + hex(other.clusterId())
@@ -76,35 +76,36 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
                 objections.add("member " + hex(other.memberId()) + " is compared with itself");
             } else {
                 base.groups()
-                        .forEach(group -> other.group(group.groupId()).ifPresent(theirs -> {
-                            if (!group.last().isAtLeastAsUpToDateAs(theirs.last())
+                        .forEach(group -> other.group(group.groupId()).ifPresent(otherGroup -> {
+                            if (!group.last().isAtLeastAsUpToDateAs(otherGroup.last())
                                     && !worseIn.contains(group.groupId())) {
-                                objections.add(name(group) + " ends with entry " + group.last() + " on this member,"
-                                        + " but with entry "
-                                        + theirs.last() + " on member " + hex(other.memberId())
-                                        + ": recover from that member, or accept the data loss for this group");
+                                objections.add(
+                                        groupName(group) + " ends with entry " + group.last() + " on this member,"
+                                                + " but with entry "
+                                                + otherGroup.last() + " on member " + hex(other.memberId())
+                                                + ": recover from that member, or accept the data loss for this group");
                             }
                         }));
             }
         }
     }
 
-    private void checkEverybodyIsAccountedFor(List<String> objections) {
+    private void checkAllVotersAccountedFor(List<String> objections) {
         SortedSet<Long> unaccounted = new TreeSet<>(otherVoters());
         unaccounted.removeAll(lost);
-        unaccounted.removeAll(present());
+        unaccounted.removeAll(survivorIds());
         if (!unaccounted.isEmpty()) {
             objections.add("members " + hex(unaccounted)
                     + " are not accounted for: compare with their data, or declare them lost");
         }
-        SortedSet<Long> strangers = new TreeSet<>(lost);
-        strangers.removeAll(otherVoters());
-        if (!strangers.isEmpty()) {
-            objections.add("members " + hex(strangers) + " are declared lost, but are not among the other voters of"
+        SortedSet<Long> unknownIds = new TreeSet<>(lost);
+        unknownIds.removeAll(otherVoters());
+        if (!unknownIds.isEmpty()) {
+            objections.add("members " + hex(unknownIds) + " are declared lost, but are not among the other voters of"
                     + " any group");
         }
         SortedSet<Long> both = new TreeSet<>(lost);
-        both.retainAll(present());
+        both.retainAll(survivorIds());
         if (!both.isEmpty()) {
             objections.add("members " + hex(both) + " are declared lost, but are also listed as survivors");
         }
@@ -114,7 +115,7 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
     public List<String> consequences() {
         List<String> lines = new ArrayList<>();
         for (GroupState group : base.groups()) {
-            String name = name(group);
+            String name = groupName(group);
             lines.add(name + " continues after entry " + group.last() + " of term " + group.term() + "; its voters"
                     + " were "
                     + hex(voters(group.configuration())));
@@ -132,12 +133,13 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
             }
             for (Survivor other : others) {
                 other.group(group.groupId())
-                        .ifPresent(theirs -> lines.add(name + ": member " + hex(other.memberId()) + " ends with entry "
-                                + theirs.last()
-                                + (group.last().isAtLeastAsUpToDateAs(theirs.last())
-                                        ? " and has no committed entry that this member lacks"
-                                        : ": its entries after entry "
-                                                + group.last().index() + " are discarded")));
+                        .ifPresent(
+                                otherGroup -> lines.add(name + ": member " + hex(other.memberId()) + " ends with entry "
+                                        + otherGroup.last()
+                                        + (group.last().isAtLeastAsUpToDateAs(otherGroup.last())
+                                                ? " and has no committed entry that this member lacks"
+                                                : ": its entries after entry "
+                                                        + group.last().index() + " are discarded")));
             }
         }
         SortedSet<Long> out = new TreeSet<>(otherVoters());
@@ -149,21 +151,21 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
 
     private boolean hasQuorum(GroupState group) {
         Configuration configuration = group.configuration();
-        SortedSet<Long> electorate = electorate(group.groupId());
+        SortedSet<Long> electorate = survivorsAbleToVote(group.groupId());
         return hasMajority(configuration.voters(), electorate)
                 && (!configuration.isJoint() || hasMajority(configuration.outgoingVoters(), electorate));
     }
 
     private static boolean hasMajority(SortedSet<Long> voters, SortedSet<Long> electorate) {
-        SortedSet<Long> here = new TreeSet<>(voters);
-        here.retainAll(electorate);
-        return here.size() * 2 > voters.size();
+        SortedSet<Long> available = new TreeSet<>(voters);
+        available.retainAll(electorate);
+        return available.size() * 2 > voters.size();
     }
 
     /** Returns the survivors that can vote in a group. A member that has lost data must first get it from a leader. */
-    private SortedSet<Long> electorate(long groupId) {
+    private SortedSet<Long> survivorsAbleToVote(long groupId) {
         SortedSet<Long> ids = new TreeSet<>();
-        for (Survivor survivor : all()) {
+        for (Survivor survivor : allSurvivors()) {
             if (survivor.group(groupId)
                     .filter(group ->
                             group.standing() == Standing.WHOLE && group.damage().isEmpty())
@@ -174,15 +176,15 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         return ids;
     }
 
-    private List<Survivor> all() {
+    private List<Survivor> allSurvivors() {
         List<Survivor> all = new ArrayList<>(others);
         all.add(base);
         return all;
     }
 
-    private SortedSet<Long> present() {
+    private SortedSet<Long> survivorIds() {
         SortedSet<Long> ids = new TreeSet<>();
-        all().forEach(survivor -> ids.add(survivor.memberId()));
+        allSurvivors().forEach(survivor -> ids.add(survivor.memberId()));
         return ids;
     }
 
@@ -199,7 +201,7 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         return ids;
     }
 
-    private static String name(GroupState group) {
+    private static String groupName(GroupState group) {
         return "group " + Long.toUnsignedString(group.groupId());
     }
 

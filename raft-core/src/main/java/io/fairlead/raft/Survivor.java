@@ -79,7 +79,7 @@ public record Survivor(long clusterId, long memberId, List<GroupState> groups) {
     public static Survivor in(Disk disk) throws IOException {
         MemberFile member = MemberFile.read(disk)
                 .orElseThrow(() -> new IOException("not a member's data directory: it has no file 'member'"));
-        return new Survivor(member.clusterId(), member.memberId(), OfflineGroups.look(disk, GroupState::new));
+        return new Survivor(member.clusterId(), member.memberId(), OfflineGroups.inspectGroups(disk, GroupState::new));
     }
 
     /**

@@ -26,11 +26,11 @@ import java.util.function.Function;
  */
 public final class TypedClient<C, R> {
     private final Codec<C> codec;
-    private final Function<ByteBuffer, CompletionStage<R>> way;
+    private final Function<ByteBuffer, CompletionStage<R>> proposer;
 
-    private TypedClient(Codec<C> codec, Function<ByteBuffer, CompletionStage<R>> way) {
+    private TypedClient(Codec<C> codec, Function<ByteBuffer, CompletionStage<R>> proposer) {
         this.codec = codec;
-        this.way = way;
+        this.proposer = proposer;
     }
 
     /**
@@ -70,6 +70,6 @@ public final class TypedClient<C, R> {
         } catch (IOException e) {
             throw new UncheckedIOException("command " + command + " cannot be serialized: " + e.getMessage(), e);
         }
-        return way.apply(ByteBuffer.wrap(bytes.toByteArray()));
+        return proposer.apply(ByteBuffer.wrap(bytes.toByteArray()));
     }
 }

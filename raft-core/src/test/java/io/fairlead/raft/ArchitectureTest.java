@@ -60,7 +60,7 @@ class ArchitectureTest {
      * run.
      */
     @ArchTest
-    static final ArchRule core_has_no_collection_without_an_order = noClasses()
+    static final ArchRule core_uses_no_unordered_collections = noClasses()
             .that()
             .resideInAPackage(CORE)
             .should()
@@ -71,7 +71,7 @@ class ArchitectureTest {
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule core_knows_only_messages = classes()
+    static final ArchRule core_depends_only_on_messages = classes()
             .that()
             .resideInAPackage(CORE)
             .should()
@@ -79,7 +79,7 @@ class ArchitectureTest {
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule messages_know_only_java = classes()
+    static final ArchRule messages_depend_only_on_the_jdk = classes()
             .that()
             .resideInAPackage(MESSAGE)
             .should()
@@ -87,7 +87,7 @@ class ArchitectureTest {
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule only_the_composition_knows_the_runtime = noClasses()
+    static final ArchRule only_the_root_package_depends_on_the_runtime = noClasses()
             .that()
             .resideOutsideOfPackages(ROOT, RUNTIME)
             .should()
@@ -97,14 +97,14 @@ class ArchitectureTest {
 
     /** Sessions use only the public API, so groups without sessions have no overhead from them. */
     @ArchTest
-    static final ArchRule sessions_stand_on_the_public_interfaces = classes()
+    static final ArchRule sessions_depend_only_on_the_public_api = classes()
             .that()
             .resideInAPackage(SESSION)
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(SESSION, ROOT, SPI, MESSAGE, "java..", "org.jspecify.."));
 
     @ArchTest
-    static final ArchRule nothing_but_the_composition_knows_sessions = noClasses()
+    static final ArchRule only_the_root_package_depends_on_sessions = noClasses()
             .that()
             .resideOutsideOfPackages(ROOT, SESSION)
             .should()
@@ -112,7 +112,7 @@ class ArchitectureTest {
             .resideInAPackage(SESSION);
 
     @ArchTest
-    static final ArchRule core_messages_and_spi_do_not_know_storage = noClasses()
+    static final ArchRule core_messages_and_spi_do_not_depend_on_storage = noClasses()
             .that()
             .resideInAnyPackage(CORE, MESSAGE, SPI)
             .should()
@@ -122,7 +122,7 @@ class ArchitectureTest {
 
     /** The library uses no reflection or resource lookup, so GraalVM native-image needs no configuration for it. */
     @ArchTest
-    static final ArchRule nothing_is_found_by_its_name = noClasses()
+    static final ArchRule library_uses_no_reflection = noClasses()
             .should()
             .dependOnClassesThat(resideInAPackage("java.lang.reflect..").or(belongToAnyOf(ServiceLoader.class)))
             .orShould()

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 /** Tests that invalid settings are rejected, and that questionable settings cause warnings. */
 class RaftConfigTest {
     @Test
-    void theDefaultsNeedNoAdvice() {
+    void default_settings_cause_no_warnings() {
         assertThat(RaftConfig.defaults().advice()).isEmpty();
     }
 
     @Test
-    void allProblemsAreNamedTogetherWithWhatToChange() {
+    void all_invalid_settings_are_reported_together_with_remedies() {
         assertThatThrownBy(() -> RaftConfig.builder()
                         .electionTimeout(Duration.ofMillis(100))
                         .heartbeatInterval(Duration.ofMillis(50))
@@ -29,7 +29,7 @@ class RaftConfigTest {
     }
 
     @Test
-    void aShortRequestTimeoutFailsInEveryElection() {
+    void short_request_timeout_causes_a_warning() {
         assertThat(RaftConfig.builder()
                         .requestTimeout(Duration.ofMillis(300))
                         .build()
@@ -41,7 +41,7 @@ class RaftConfigTest {
     }
 
     @Test
-    void eachAdviceNamesTheSettingAndWhy() {
+    void each_warning_names_the_setting_and_the_reason() {
         RaftConfig odd = RaftConfig.builder()
                 .electionTimeout(Duration.ofMillis(30))
                 .heartbeatInterval(Duration.ofMillis(10))

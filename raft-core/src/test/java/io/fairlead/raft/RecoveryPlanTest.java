@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the safety checks of a disaster recovery plan, and the consequences that it reports. */
 class RecoveryPlanTest {
-    private static final Configuration OF_FIVE = voters(5);
+    private static final Configuration FIVE_VOTERS = configurationWithVoters(5);
 
-    private static Configuration voters(long count) {
+    private static Configuration configurationWithVoters(long count) {
         return Configuration.ofVoters(LongStream.rangeClosed(1, count)
                 .mapToObj(id -> Member.of(id, "m" + id))
                 .toList());
     }
 
-    private static Survivor survivor(long id, Configuration configuration, EntryId... lasts) {
+    private static Survivor newSurvivor(long id, Configuration configuration, EntryId... lasts) {
         List<GroupState> groups = LongStream.range(0, lasts.length)
                 .mapToObj(i -> new GroupState(
                         i + 1,
@@ -38,17 +38,17 @@ class RecoveryPlanTest {
         return new Survivor(7, id, groups);
     }
 
-    private static EntryId entry(long term, long index) {
+    private static EntryId entryId(long term, long index) {
         return new EntryId(term, index);
     }
 
-    private static RecoveryPlan plan(Survivor base, List<Survivor> others, Long... lost) {
+    private static RecoveryPlan newPlan(Survivor base, List<Survivor> others, Long... lost) {
         return new RecoveryPlan(base, others, Set.of(lost), Set.of());
     }
 
     @Test
-    void the_last_of_three_may_go_on() {
-        RecoveryPlan plan = plan(survivor(3, voters(3), entry(4, 120)), List.of(), 1L, 2L);
+    void recovery_from_the_only_survivor_of_three_members_is_allowed() {
+        RecoveryPlan plan = newPlan(newSurvivor(3, configurationWithVoters(3), entryId(4, 120)), List.of(), 1L, 2L);
         assertThat(plan.objections()).isEmpty();
         assertThat(plan.consequences())
                 .anyMatch(line -> line.contains("entry 4:120"))
@@ -58,24 +58,24 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void a_later_term_beats_a_longer_log() {
-        Survivor longer = survivor(1, OF_FIVE, entry(4, 900));
-        Survivor later = survivor(2, OF_FIVE, entry(5, 200));
-        assertThat(plan(longer, List.of(later), 3L, 4L, 5L).objections())
+    void survivor_with_a_later_term_is_preferred_to_one_with_a_longer_log() {
+        Survivor longer = newSurvivor(1, FIVE_VOTERS, entryId(4, 900));
+        Survivor later = newSurvivor(2, FIVE_VOTERS, entryId(5, 200));
+        assertThat(newPlan(longer, List.of(later), 3L, 4L, 5L).objections())
                 .singleElement()
                 .asString()
                 .contains("ends with entry 4:900 on this member, but with entry 5:200 on member 2");
-        assertThat(plan(later, List.of(longer), 3L, 4L, 5L).objections()).isEmpty();
-        assertThat(plan(later, List.of(survivor(1, OF_FIVE, entry(5, 200))), 3L, 4L, 5L)
+        assertThat(newPlan(later, List.of(longer), 3L, 4L, 5L).objections()).isEmpty();
+        assertThat(newPlan(later, List.of(newSurvivor(1, FIVE_VOTERS, entryId(5, 200))), 3L, 4L, 5L)
                         .objections())
                 .isEmpty();
     }
 
     @Test
-    void two_groups_may_have_their_best_logs_in_different_places() {
-        Survivor one = survivor(1, OF_FIVE, entry(5, 200), entry(5, 10));
-        Survivor two = survivor(2, OF_FIVE, entry(5, 100), entry(5, 20));
-        assertThat(plan(one, List.of(two), 3L, 4L, 5L).objections())
+    void recovering_from_a_less_complete_log_must_be_accepted_per_group() {
+        Survivor one = newSurvivor(1, FIVE_VOTERS, entryId(5, 200), entryId(5, 10));
+        Survivor two = newSurvivor(2, FIVE_VOTERS, entryId(5, 100), entryId(5, 20));
+        assertThat(newPlan(one, List.of(two), 3L, 4L, 5L).objections())
                 .singleElement()
                 .asString()
                 .startsWith("group 2");
@@ -87,17 +87,17 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void every_voter_is_accounted_for() {
-        Survivor base = survivor(3, OF_FIVE, entry(4, 120));
-        assertThat(plan(base, List.of(), 1L, 2L).objections())
+    void every_voter_must_be_listed_as_either_survivor_or_lost() {
+        Survivor base = newSurvivor(3, FIVE_VOTERS, entryId(4, 120));
+        assertThat(newPlan(base, List.of(), 1L, 2L).objections())
                 .singleElement()
                 .asString()
                 .contains("members 4,5 are not accounted for");
-        assertThat(plan(base, List.of(), 1L, 2L, 4L, 5L, 9L).objections())
+        assertThat(newPlan(base, List.of(), 1L, 2L, 4L, 5L, 9L).objections())
                 .singleElement()
                 .asString()
                 .contains("members 9 are declared lost, but are not among the other voters");
-        assertThat(plan(base, List.of(survivor(4, OF_FIVE, entry(4, 1))), 1L, 2L, 4L, 5L)
+        assertThat(newPlan(base, List.of(newSurvivor(4, FIVE_VOTERS, entryId(4, 1))), 1L, 2L, 4L, 5L)
                         .objections())
                 .singleElement()
                 .asString()
@@ -105,14 +105,15 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void whoever_still_has_a_majority_is_told_to_start_it() {
-        Survivor base = survivor(3, voters(3), entry(4, 120));
-        Survivor other = survivor(2, voters(3), entry(4, 110));
-        assertThat(plan(base, List.of(other), 1L).objections())
+    void recovery_is_rejected_while_a_majority_survives() {
+        Survivor base = newSurvivor(3, configurationWithVoters(3), entryId(4, 120));
+        Survivor other = newSurvivor(2, configurationWithVoters(3), entryId(4, 110));
+        assertThat(newPlan(base, List.of(other), 1L).objections())
                 .singleElement()
                 .asString()
                 .contains("2,3) are a majority in every group: start them");
-        assertThat(plan(survivor(1, voters(1), entry(1, 1)), List.of()).objections())
+        assertThat(newPlan(newSurvivor(1, configurationWithVoters(1), entryId(1, 1)), List.of())
+                        .objections())
                 .singleElement()
                 .asString()
                 .contains("are a majority");
@@ -120,36 +121,39 @@ class RecoveryPlanTest {
 
     /** Two of three members have empty disks and cannot vote, so the third cannot be elected. */
     @Test
-    void members_that_have_lost_their_disks_are_no_majority() {
-        Survivor base = survivor(1, voters(3), entry(3, 100));
-        Survivor two = emptied(2);
-        Survivor three = emptied(3);
-        assertThat(plan(base, List.of(two, three)).objections()).isEmpty();
-        assertThat(plan(base, List.of(survivor(2, voters(3), entry(3, 90)), three))
+    void members_with_wiped_disks_do_not_count_toward_a_surviving_majority() {
+        Survivor base = newSurvivor(1, configurationWithVoters(3), entryId(3, 100));
+        Survivor two = survivorWithEmptyDisk(2);
+        Survivor three = survivorWithEmptyDisk(3);
+        assertThat(newPlan(base, List.of(two, three)).objections()).isEmpty();
+        assertThat(newPlan(base, List.of(newSurvivor(2, configurationWithVoters(3), entryId(3, 90)), three))
                         .objections())
                 .singleElement()
                 .asString()
                 .contains("are a majority");
     }
 
-    private static Survivor emptied(long id) {
-        return new Survivor(7, id, List.of(new GroupState(1, EntryId.ZERO, 0, 0, voters(3), Standing.UNPROVEN, "")));
+    private static Survivor survivorWithEmptyDisk(long id) {
+        return new Survivor(
+                7,
+                id,
+                List.of(new GroupState(1, EntryId.ZERO, 0, 0, configurationWithVoters(3), Standing.UNPROVEN, "")));
     }
 
     @Test
-    void both_halves_of_a_joint_configuration_count() {
+    void surviving_quorum_of_a_joint_configuration_needs_both_majorities() {
         Configuration joint = new Configuration(
-                voters(4).members(),
+                configurationWithVoters(4).members(),
                 new TreeSet<>(Set.of(2L, 3L, 4L)),
                 new TreeSet<>(Set.of(1L)),
                 new TreeSet<>(),
                 new TreeSet<>(),
                 true,
                 false);
-        Survivor three = survivor(3, joint, entry(4, 120));
-        Survivor four = survivor(4, joint, entry(4, 120));
-        assertThat(plan(three, List.of(four), 1L, 2L).objections()).isEmpty();
-        assertThat(plan(three, List.of(four, survivor(1, joint, entry(4, 1))), 2L)
+        Survivor three = newSurvivor(3, joint, entryId(4, 120));
+        Survivor four = newSurvivor(4, joint, entryId(4, 120));
+        assertThat(newPlan(three, List.of(four), 1L, 2L).objections()).isEmpty();
+        assertThat(newPlan(three, List.of(four, newSurvivor(1, joint, entryId(4, 1))), 2L)
                         .objections())
                 .singleElement()
                 .asString()
@@ -157,35 +161,38 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void damage_strangers_and_removed_members_are_no_base() {
-        GroupState damaged =
-                new GroupState(1, entry(4, 120), 4, 118, voters(3), Standing.WHOLE, "raft/1/log/1.log is damaged");
-        assertThat(plan(new Survivor(7, 3, List.of(damaged)), List.of(), 1L, 2L).objections())
+    void recovery_rejects_corrupt_removed_and_foreign_members() {
+        GroupState damaged = new GroupState(
+                1, entryId(4, 120), 4, 118, configurationWithVoters(3), Standing.WHOLE, "raft/1/log/1.log is damaged");
+        assertThat(newPlan(new Survivor(7, 3, List.of(damaged)), List.of(), 1L, 2L)
+                        .objections())
                 .singleElement()
                 .asString()
                 .contains("1.log is damaged", "use another surviving member");
-        assertThat(plan(survivor(6, voters(3), entry(4, 120)), List.of(), 1L, 2L, 3L)
+        assertThat(newPlan(newSurvivor(6, configurationWithVoters(3), entryId(4, 120)), List.of(), 1L, 2L, 3L)
                         .objections())
                 .singleElement()
                 .asString()
                 .contains("does not contain member 6");
-        Survivor stranger = new Survivor(8, 2, List.of());
-        assertThat(plan(survivor(3, OF_FIVE, entry(4, 120)), List.of(stranger), 1L, 4L, 5L)
+        Survivor foreignMember = new Survivor(8, 2, List.of());
+        assertThat(newPlan(newSurvivor(3, FIVE_VOTERS, entryId(4, 120)), List.of(foreignMember), 1L, 4L, 5L)
                         .objections())
                 .singleElement()
                 .asString()
                 .contains("belongs to cluster 8, not to 7");
-        assertThat(plan(new Survivor(7, 3, List.of()), List.of()).objections()).hasSize(1);
+        assertThat(newPlan(new Survivor(7, 3, List.of()), List.of()).objections())
+                .hasSize(1);
     }
 
     @Test
-    void a_report_says_on_another_machine_what_it_said_here() {
+    void survivor_report_round_trips_and_modified_reports_are_rejected() {
         Survivor survivor = new Survivor(
                 -7,
                 -3,
                 List.of(
-                        new GroupState(1, entry(4, 120), 5, 118, OF_FIVE, Standing.UNPROVEN, "it is\ndamaged here"),
-                        new GroupState(-2, entry(0, 0), 0, 0, Configuration.empty(), Standing.WHOLE, "")));
+                        new GroupState(
+                                1, entryId(4, 120), 5, 118, FIVE_VOTERS, Standing.UNPROVEN, "it is\ndamaged here"),
+                        new GroupState(-2, entryId(0, 0), 0, 0, Configuration.empty(), Standing.WHOLE, "")));
         Survivor read = Survivor.parse(survivor.format());
         assertThat(read.group(-2)).isEqualTo(survivor.group(-2));
         assertThat(read.format()).isEqualTo(survivor.format());

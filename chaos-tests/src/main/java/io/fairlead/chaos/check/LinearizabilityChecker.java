@@ -42,15 +42,15 @@ public final class LinearizabilityChecker<S, I, O> {
 
     /** Checks a history. The order of the list does not matter. */
     public Verdict check(List<Operation<I, O>> history) {
-        Deque<PartitionCheck<S, I, O>> waiting = new ArrayDeque<>();
+        Deque<PartitionChecker<S, I, O>> waiting = new ArrayDeque<>();
         for (List<Operation<I, O>> partition : partitions(history)) {
-            waiting.add(new PartitionCheck<>(model, partition));
+            waiting.add(new PartitionChecker<>(model, partition));
         }
         long steps = 0;
         long budget = FIRST_BUDGET;
         while (!waiting.isEmpty()) {
             for (int left = waiting.size(); left > 0; left--) {
-                PartitionCheck<S, I, O> search = waiting.remove();
+                PartitionChecker<S, I, O> search = waiting.remove();
                 PartitionSearch.Result result = search.run(budget);
                 if (result == PartitionSearch.Result.ILLEGAL) {
                     return new Verdict.NotLinearizable(WrongHistory.of(model, search.calls()));
@@ -77,7 +77,7 @@ public final class LinearizabilityChecker<S, I, O> {
      */
     public Verdict checkInOrder(List<Operation<I, O>> history) {
         for (List<Operation<I, O>> partition : partitions(history)) {
-            if (!PartitionCheck.isExplained(model, partition)) {
+            if (!PartitionChecker.isValidOrder(model, partition)) {
                 return check(history);
             }
         }
@@ -87,9 +87,9 @@ public final class LinearizabilityChecker<S, I, O> {
     private List<List<Operation<I, O>>> partitions(List<Operation<I, O>> history) {
         Map<Object, List<Operation<I, O>>> byPartition = new LinkedHashMap<>();
         for (Operation<I, O> operation : history) {
-            boolean nothingToSay = operation.outcome() == Operation.Outcome.FAILED
+            boolean isIrrelevant = operation.outcome() == Operation.Outcome.FAILED
                     || (operation.outcome() == Operation.Outcome.UNKNOWN && model.isRead(operation.input()));
-            if (!nothingToSay) {
+            if (!isIrrelevant) {
                 byPartition
                         .computeIfAbsent(model.partition(operation.input()), key -> new ArrayList<>())
                         .add(operation);

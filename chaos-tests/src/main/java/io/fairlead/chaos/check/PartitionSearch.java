@@ -35,7 +35,7 @@ final class PartitionSearch<S, I, O> {
 
     private final Map<S, Integer> stateNumbers = new HashMap<>();
     private final List<S> states = new ArrayList<>();
-    private final TriedConfigurations tried;
+    private final VisitedStateSet visited;
 
     private final long[] placed;
     private int firstGap;
@@ -54,10 +54,10 @@ final class PartitionSearch<S, I, O> {
     /**
      * Prepares a search.
      *
-     * @param kindOf returns equal keys for operations with an unknown outcome that are interchangeable; operations with
+     * @param equivalenceKey returns equal keys for operations with an unknown outcome that are interchangeable; operations with
      *     equal inputs always are
      */
-    PartitionSearch(Model<S, I, O> model, List<Operation<I, O>> unordered, Function<I, Object> kindOf) {
+    PartitionSearch(Model<S, I, O> model, List<Operation<I, O>> unordered, Function<I, Object> equivalenceKey) {
         this.model = model;
         operations = new ArrayList<>(unordered);
         operations.sort((a, b) -> Long.compare(a.invokedAt(), b.invokedAt()));
@@ -71,14 +71,14 @@ final class PartitionSearch<S, I, O> {
         placed = new long[(n + 63) >>> 6];
         stack = new int[n];
         stackStates = new int[n];
-        tried = new TriedConfigurations();
-        classify(kindOf);
-        link();
-        state = numberOf(model.initial());
+        visited = new VisitedStateSet();
+        classifyOperations(equivalenceKey);
+        linkEvents();
+        state = internState(model.initial());
         entry = next[head];
     }
 
-    private void classify(Function<I, Object> kindOf) {
+    private void classifyOperations(Function<I, Object> equivalenceKey) {
         Map<Object, Integer> latestUnknown = new HashMap<>();
         for (int i = 0; i < n; i++) {
             Operation<I, O> operation = operations.get(i);
@@ -87,7 +87,7 @@ final class PartitionSearch<S, I, O> {
             readOnly[i] = output != null && model.isReadOnly(operation.input(), output);
             sameAsEarlier[i] = -1;
             if (unknown[i]) {
-                Integer earlier = latestUnknown.put(kindOf.apply(operation.input()), i);
+                Integer earlier = latestUnknown.put(equivalenceKey.apply(operation.input()), i);
                 sameAsEarlier[i] = earlier == null ? -1 : earlier;
             } else {
                 remaining++;
@@ -99,7 +99,7 @@ final class PartitionSearch<S, I, O> {
      * Links the invocations and responses in time order. At equal times invocations come first, because intervals are
      * closed.
      */
-    private void link() {
+    private void linkEvents() {
         List<Integer> nodes = new ArrayList<>();
         for (int i = 0; i < n; i++) {
             nodes.add(i);
@@ -137,21 +137,21 @@ final class PartitionSearch<S, I, O> {
 
     /** Returns whether the search has reached its memory limit and cannot continue. */
     boolean isOutOfMemory() {
-        return tried.isFull();
+        return visited.isFull();
     }
 
     /** Continues the search for at most {@code budget} more steps. */
     Result run(long budget) {
         long limit = steps + budget;
         while (remaining > 0) {
-            if (steps++ >= limit || tried.isFull()) {
+            if (steps++ >= limit || visited.isFull()) {
                 return Result.UNDECIDED;
             }
             if (entry < n) {
-                if (!place(entry)) {
+                if (!tryLinearize(entry)) {
                     entry = next[entry];
                 }
-            } else if (!takeBack()) {
+            } else if (!backtrack()) {
                 return Result.ILLEGAL;
             }
         }
@@ -162,7 +162,7 @@ final class PartitionSearch<S, I, O> {
      * Appends an operation to the linearization, unless the model rejects it or the resulting search state was already
      * visited.
      */
-    private boolean place(int call) {
+    private boolean tryLinearize(int call) {
         int earlier = sameAsEarlier[call];
         if (earlier >= 0 && (placed[earlier >>> 6] & (1L << earlier)) == 0) {
             return false; // An interchangeable operation that was invoked earlier must be tried first.
@@ -171,9 +171,9 @@ final class PartitionSearch<S, I, O> {
         if (after == ILLEGAL_STATE || (unknown[call] && after == state)) {
             return false; // Skip an illegal operation, or one with an unknown outcome that changes nothing.
         }
-        mark(call);
-        if (!readOnly[call] && !tried.add(placed, firstGap, lastPlaced, after)) {
-            unmark(call);
+        markLinearized(call);
+        if (!readOnly[call] && !visited.add(placed, firstGap, lastPlaced, after)) {
+            unmarkLinearized(call);
             return false;
         }
         stack[depth] = call;
@@ -193,7 +193,7 @@ final class PartitionSearch<S, I, O> {
      * Backtracks after the search has reached the response of an operation that is not linearized yet. Continues past
      * reads, because a legal read never causes a dead end. Returns false if no choice is left to undo.
      */
-    private boolean takeBack() {
+    private boolean backtrack() {
         if (depth > longest) {
             longest = depth;
             longestStack = Arrays.copyOf(stack, depth);
@@ -202,7 +202,7 @@ final class PartitionSearch<S, I, O> {
             depth--;
             int call = stack[depth];
             state = stackStates[depth];
-            unmark(call);
+            unmarkLinearized(call);
             if (!unknown[call]) {
                 relink(n + call);
                 remaining++;
@@ -216,7 +216,7 @@ final class PartitionSearch<S, I, O> {
         return false;
     }
 
-    private void mark(int call) {
+    private void markLinearized(int call) {
         int word = call >>> 6;
         placed[word] |= 1L << call;
         lastPlaced = Math.max(lastPlaced, word + 1);
@@ -225,7 +225,7 @@ final class PartitionSearch<S, I, O> {
         }
     }
 
-    private void unmark(int call) {
+    private void unmarkLinearized(int call) {
         int word = call >>> 6;
         placed[word] &= ~(1L << call);
         firstGap = Math.min(firstGap, word);
@@ -247,10 +247,10 @@ final class PartitionSearch<S, I, O> {
     private int step(int from, int call) {
         Operation<I, O> operation = operations.get(call);
         S after = model.step(states.get(from), operation.input(), operation.output());
-        return after == null ? ILLEGAL_STATE : numberOf(after);
+        return after == null ? ILLEGAL_STATE : internState(after);
     }
 
-    private int numberOf(S value) {
+    private int internState(S value) {
         Integer known = stateNumbers.putIfAbsent(value, states.size());
         if (known != null) {
             return known;

@@ -19,67 +19,67 @@ import org.jspecify.annotations.Nullable;
  * effect.
  *
  * <p>The argument fails if the history has a failed compare-and-set, because an unobserved write may have replaced the
- * expected value. Such writes are then kept in {@link #spare()}. They are interchangeable if no other operation refers
+ * expected value. Such writes are then kept in {@link #unobservedWrites()}. They are interchangeable if no other operation refers
  * to their values.
  */
 final class RegisterHistory<S, I, O> {
     /** An operation, together with the register values that it read and wrote. */
-    record Use<S, I, O>(Operation<I, O> operation, Access<S> access) {
-        long begin() {
+    record RegisterOperation<S, I, O>(Operation<I, O> operation, Access<S> access) {
+        long invokedAt() {
             return operation.invokedAt();
         }
 
-        long end() {
+        long returnedAt() {
             return operation.returnedAt();
         }
     }
 
     /** The equivalence key of operations that write a value to which no other operation refers. */
-    private record Unnoticed<S>(@Nullable S found) {}
+    private record UnobservedWrite<S>(@Nullable S found) {}
 
     private final Model<S, I, O> model;
-    private final List<Use<S, I, O>> noticed = new ArrayList<>();
-    private final List<Use<S, I, O>> spare = new ArrayList<>();
+    private final List<RegisterOperation<S, I, O>> observedOperations = new ArrayList<>();
+    private final List<RegisterOperation<S, I, O>> unobservedWrites = new ArrayList<>();
     private final Set<S> needed = new HashSet<>();
     private final Set<S> missed = new HashSet<>();
 
-    private RegisterHistory(Model<S, I, O> model, List<Use<S, I, O>> uses) {
+    private RegisterHistory(Model<S, I, O> model, List<RegisterOperation<S, I, O>> uses) {
         this.model = model;
-        Map<S, List<Use<S, I, O>>> unanswered = new HashMap<>();
-        Deque<S> wanted = new ArrayDeque<>();
-        for (Use<S, I, O> use : uses) {
+        Map<S, List<RegisterOperation<S, I, O>>> unknownWrites = new HashMap<>();
+        Deque<S> valuesToVisit = new ArrayDeque<>();
+        for (RegisterOperation<S, I, O> use : uses) {
             Access<S> access = use.access();
             if (use.operation().outcome() == Operation.Outcome.UNKNOWN) {
                 if (access.written() != null) {
-                    unanswered
+                    unknownWrites
                             .computeIfAbsent(access.written(), value -> new ArrayList<>())
                             .add(use);
                 }
                 continue;
             }
-            noticed.add(use);
+            observedOperations.add(use);
             if (access.found() != null) {
-                wanted.add(access.found());
+                valuesToVisit.add(access.found());
             }
             if (access.missed() != null) {
                 missed.add(access.missed());
             }
         }
-        takeNeeded(unanswered, wanted);
+        addObservedWrites(unknownWrites, valuesToVisit);
         if (!missed.isEmpty()) {
-            unanswered.values().forEach(spare::addAll);
+            unknownWrites.values().forEach(unobservedWrites::addAll);
         }
     }
 
     /** Creates the register history of a partition. Returns null if the partition is not a register. */
     static <S, I, O> @Nullable RegisterHistory<S, I, O> of(Model<S, I, O> model, List<Operation<I, O>> partition) {
-        List<Use<S, I, O>> uses = new ArrayList<>(partition.size());
+        List<RegisterOperation<S, I, O>> uses = new ArrayList<>(partition.size());
         for (Operation<I, O> operation : partition) {
             Access<S> access = model.access(operation.input(), operation.output());
             if (access == null) {
                 return null;
             }
-            uses.add(new Use<>(operation, access));
+            uses.add(new RegisterOperation<>(operation, access));
         }
         return new RegisterHistory<>(model, uses);
     }
@@ -88,47 +88,47 @@ final class RegisterHistory<S, I, O> {
      * Adds the writes with an unknown outcome whose values were observed. This is transitive, because a compare-and-set
      * depends on the write of its expected value.
      */
-    private void takeNeeded(Map<S, List<Use<S, I, O>>> unanswered, Deque<S> wanted) {
-        while (!wanted.isEmpty()) {
-            S value = wanted.remove();
+    private void addObservedWrites(Map<S, List<RegisterOperation<S, I, O>>> unknownWrites, Deque<S> valuesToVisit) {
+        while (!valuesToVisit.isEmpty()) {
+            S value = valuesToVisit.remove();
             if (!needed.add(value)) {
                 continue;
             }
-            for (Use<S, I, O> use : unanswered.getOrDefault(value, List.of())) {
-                noticed.add(use);
+            for (RegisterOperation<S, I, O> use : unknownWrites.getOrDefault(value, List.of())) {
+                observedOperations.add(use);
                 if (use.access().found() != null) {
-                    wanted.add(use.access().found());
+                    valuesToVisit.add(use.access().found());
                 }
             }
-            unanswered.remove(value);
+            unknownWrites.remove(value);
         }
     }
 
     /** Returns the completed operations, and the writes whose values they observed. */
-    List<Use<S, I, O>> noticed() {
-        return noticed;
+    List<RegisterOperation<S, I, O>> observedOperations() {
+        return observedOperations;
     }
 
     /**
      * Returns the unobserved writes with an unknown outcome. They matter only as the cause of a failed compare-and-set.
      */
-    List<Use<S, I, O>> spare() {
-        return spare;
+    List<RegisterOperation<S, I, O>> unobservedWrites() {
+        return unobservedWrites;
     }
 
     /** Returns all operations that can affect the verdict. */
     List<Operation<I, O>> operations() {
-        List<Operation<I, O>> all = new ArrayList<>(noticed.size() + spare.size());
-        noticed.forEach(use -> all.add(use.operation()));
-        spare.forEach(use -> all.add(use.operation()));
+        List<Operation<I, O>> all = new ArrayList<>(observedOperations.size() + unobservedWrites.size());
+        observedOperations.forEach(use -> all.add(use.operation()));
+        unobservedWrites.forEach(use -> all.add(use.operation()));
         return all;
     }
 
     /** Returns a key that is equal for interchangeable operations with an unknown outcome. */
-    Object kindOf(I input) {
+    Object equivalenceKey(I input) {
         Access<S> access = model.access(input, null);
         return access == null || needed.contains(access.written()) || missed.contains(access.written())
                 ? input
-                : new Unnoticed<>(access.found());
+                : new UnobservedWrite<>(access.found());
     }
 }

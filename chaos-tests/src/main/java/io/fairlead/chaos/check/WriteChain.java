@@ -1,6 +1,6 @@
 package io.fairlead.chaos.check;
 
-import io.fairlead.chaos.check.RegisterHistory.Use;
+import io.fairlead.chaos.check.RegisterHistory.RegisterOperation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,77 +10,77 @@ import org.jspecify.annotations.Nullable;
  * that replaced the value, the reads of the new value, and so on. No other write can take effect between them.
  */
 final class WriteChain<S, I, O> {
-    private final List<Use<S, I, O>> uses = new ArrayList<>();
-    private final @Nullable S unwritten;
-    private S last;
-    private long firstEnd = Long.MAX_VALUE;
-    private long lastBegin = Long.MIN_VALUE;
+    private final List<RegisterOperation<S, I, O>> operations = new ArrayList<>();
+    private final @Nullable S initialValue;
+    private S lastValue;
+    private long firstResponseTime = Long.MAX_VALUE;
+    private long lastInvocationTime = Long.MIN_VALUE;
     private boolean possible = true;
 
     /** Creates the chain that starts with the register's initial value, which has no write. */
     WriteChain(S initial) {
-        unwritten = initial;
-        last = initial;
-        firstEnd = Long.MIN_VALUE;
+        initialValue = initial;
+        lastValue = initial;
+        firstResponseTime = Long.MIN_VALUE;
     }
 
     /** Creates a chain that starts with a write. */
-    WriteChain(Use<S, I, O> write, S written) {
-        unwritten = null;
-        last = written;
+    WriteChain(RegisterOperation<S, I, O> write, S written) {
+        initialValue = null;
+        lastValue = written;
         add(write);
     }
 
     /** Appends an operation to the chain. */
-    void add(Use<S, I, O> use) {
-        uses.add(use);
-        lastBegin = Math.max(lastBegin, use.begin());
-        firstEnd = Math.min(firstEnd, use.end());
-        possible &= lastBegin <= use.end();
+    void add(RegisterOperation<S, I, O> use) {
+        operations.add(use);
+        lastInvocationTime = Math.max(lastInvocationTime, use.invokedAt());
+        firstResponseTime = Math.min(firstResponseTime, use.returnedAt());
+        possible &= lastInvocationTime <= use.returnedAt();
         @Nullable S written = use.access().written();
-        last = written == null ? last : written;
+        lastValue = written == null ? lastValue : written;
     }
 
-    List<Use<S, I, O>> uses() {
-        return uses;
+    List<RegisterOperation<S, I, O>> operations() {
+        return operations;
     }
 
     /** Returns the register's value at the end of the chain. */
-    S last() {
-        return last;
+    S lastValue() {
+        return lastValue;
     }
 
     /**
      * Returns the register's initial value if this chain starts with it, and so precedes all other chains; otherwise
      * null.
      */
-    @Nullable S unwritten() {
-        return unwritten;
+    @Nullable S initialValue() {
+        return initialValue;
     }
 
     /**
      * Returns whether the chain respects real time: no operation returned before an earlier one in the chain was
      * invoked.
      */
-    boolean isPossible() {
+    boolean respectsRealTime() {
         return possible;
     }
 
     /** Returns the earliest response time of the chain's operations. The chain must have started by then. */
-    long firstEnd() {
-        return firstEnd;
+    long firstResponseTime() {
+        return firstResponseTime;
     }
 
     /** Returns the latest invocation time of the chain's operations. The chain cannot have ended before then. */
-    long lastBegin() {
-        return lastBegin;
+    long lastInvocationTime() {
+        return lastInvocationTime;
     }
 
     /**
      * Returns whether the chain must span an interval of time. Otherwise all its operations overlap, and can take
      * effect at any one instant from the last invocation to the first response.
      */
-    boolean lasts() {
-        return firstEnd < lastBegin;
+    boolean spansInterval() {
+        return firstResponseTime < lastInvocationTime;
     }
 }

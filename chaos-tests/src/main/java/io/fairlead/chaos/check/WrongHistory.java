@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Operation<?, ?> breaking) {
     private static final long MAX_STEPS = 200_000;
-    private static final int SHOWN = 30;
+    private static final int MAX_PRINTED_STEPS = 30;
 
     /**
      * One step of the valid order.
@@ -37,7 +37,7 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
     static <S, I, O> WrongHistory of(Model<S, I, O> model, List<Operation<I, O>> calls) {
         return find(calls, seen -> {
             seen.removeIf(call -> call.outcome() == Operation.Outcome.UNKNOWN && model.isRead(call.input()));
-            PartitionCheck<S, I, O> check = new PartitionCheck<>(model, seen);
+            PartitionChecker<S, I, O> check = new PartitionChecker<>(model, seen);
             return check.run(MAX_STEPS) == PartitionSearch.Result.ILLEGAL ? null : replay(model, check.order());
         });
     }
@@ -51,40 +51,40 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
      */
     public static <I, O> WrongHistory find(
             List<Operation<I, O>> calls, Function<List<Operation<I, O>>, @Nullable List<Step>> explain) {
-        List<Operation<I, O>> answered = new ArrayList<>();
+        List<Operation<I, O>> completed = new ArrayList<>();
         for (Operation<I, O> call : calls) {
             if (call.outcome() == Operation.Outcome.OK) {
-                answered.add(call);
+                completed.add(call);
             }
         }
-        answered.sort(Comparator.comparingLong(Operation::returnedAt));
-        int right = 0;
-        int wrong = answered.size();
+        completed.sort(Comparator.comparingLong(Operation::returnedAt));
+        int validCount = 0;
+        int invalidCount = completed.size();
         List<Step> prefix = List.of();
-        while (wrong - right > 1) {
-            int middle = (right + wrong) >>> 1;
-            @Nullable List<Step> steps = explain.apply(seenAt(calls, answered, middle));
+        while (invalidCount - validCount > 1) {
+            int middle = (validCount + invalidCount) >>> 1;
+            @Nullable List<Step> steps = explain.apply(historyPrefix(calls, completed, middle));
             if (steps == null) {
-                wrong = middle;
+                invalidCount = middle;
             } else {
-                right = middle;
+                validCount = middle;
                 prefix = steps;
             }
         }
         List<Operation<?, ?>> all = new ArrayList<>(calls);
         all.sort(Comparator.comparingLong(Operation::invokedAt));
-        return new WrongHistory(all, prefix, answered.get(wrong - 1));
+        return new WrongHistory(all, prefix, completed.get(invalidCount - 1));
     }
 
     /**
      * Returns the history as it was after the given number of responses. Operations then in progress have an unknown
      * outcome.
      */
-    private static <I, O> List<Operation<I, O>> seenAt(
-            List<Operation<I, O>> calls, List<Operation<I, O>> answered, int answers) {
-        long now = answered.get(answers - 1).returnedAt();
-        List<Operation<I, O>> seen = new ArrayList<>(answered.subList(0, answers));
-        for (Operation<I, O> call : answered.subList(answers, answered.size())) {
+    private static <I, O> List<Operation<I, O>> historyPrefix(
+            List<Operation<I, O>> calls, List<Operation<I, O>> completed, int responseCount) {
+        long now = completed.get(responseCount - 1).returnedAt();
+        List<Operation<I, O>> seen = new ArrayList<>(completed.subList(0, responseCount));
+        for (Operation<I, O> call : completed.subList(responseCount, completed.size())) {
             if (call.invokedAt() <= now) {
                 seen.add(new Operation<>(
                         call.process(),
@@ -122,7 +122,7 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
         StringBuilder text = new StringBuilder(200);
         text.append("no valid order exists for these ").append(calls.size()).append(" calls. Up to ");
         text.append(breaking.returnedAt()).append(" the following order is valid:\n");
-        for (Step step : prefix.subList(Math.max(0, prefix.size() - SHOWN), prefix.size())) {
+        for (Step step : prefix.subList(Math.max(0, prefix.size() - MAX_PRINTED_STEPS), prefix.size())) {
             text.append("  ")
                     .append(step.call())
                     .append("   => ")

@@ -11,7 +11,15 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = "Tests simulated and real Fairlead clusters under faults, and checks recorded histories.",
-        subcommands = {Simulate.class, Explore.class, Speed.class, Cover.class, Check.class, Run.class, SelfTest.class})
+        subcommands = {
+            SimulateCommand.class,
+            ExploreCommand.class,
+            SpeedCommand.class,
+            CoverageCommand.class,
+            CheckCommand.class,
+            RunCommand.class,
+            SelfTestCommand.class
+        })
 public final class Chaos {
     private Chaos() {}
 

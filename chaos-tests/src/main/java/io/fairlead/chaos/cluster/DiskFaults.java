@@ -24,7 +24,7 @@ public final class DiskFaults {
      * The probability that the process crashes at a directory change or directory sync, for example between the steps
      * of starting a segment or replacing a file.
      */
-    public double crashAtName;
+    public double crashAtDirectoryChange;
 
     /** The probability that a write or sync fails. */
     public double failure;
@@ -32,9 +32,9 @@ public final class DiskFaults {
     /** The probability that a read fails. */
     public double readFailure;
 
-    private long stuckUntil;
-    private long crashes;
-    private long failures;
+    private long stalledUntil;
+    private long crashCount;
+    private long failureCount;
 
     DiskFaults(Randomness random, Scheduler scheduler) {
         this.random = random;
@@ -42,28 +42,28 @@ public final class DiskFaults {
     }
 
     /** Stalls all syncs until the given virtual time. */
-    public void stickUntil(long time) {
-        stuckUntil = Math.max(stuckUntil, time);
+    public void stallUntil(long time) {
+        stalledUntil = Math.max(stalledUntil, time);
     }
 
     /** Removes all disk faults. */
-    public void heal() {
+    public void clearFaults() {
         meanExtraLatency = Math.min(meanExtraLatency, 200_000);
         crashAtOperation = 0;
-        crashAtName = 0;
+        crashAtDirectoryChange = 0;
         failure = 0;
         readFailure = 0;
-        stuckUntil = 0;
+        stalledUntil = 0;
     }
 
     /** Returns the number of crashes injected at disk operations. */
-    public long crashes() {
-        return crashes;
+    public long crashCount() {
+        return crashCount;
     }
 
     /** Returns the number of injected I/O errors. */
-    public long failures() {
-        return failures;
+    public long failureCount() {
+        return failureCount;
     }
 
     boolean isFailing() {
@@ -71,24 +71,26 @@ public final class DiskFaults {
     }
 
     long nextLatency() {
-        long stuck = Math.max(0, stuckUntil - scheduler.now());
-        return stuck + minLatency + random.exponential(meanExtraLatency);
+        long stallNanos = Math.max(0, stalledUntil - scheduler.now());
+        return stallNanos + minLatency + random.exponential(meanExtraLatency);
     }
 
-    void before(SimMember<?> member, SimDisk.Operation operation, String path, int bytes) throws IOException {
+    void beforeOperation(SimMember<?> member, SimDisk.Operation operation, String path, int bytes) throws IOException {
         boolean reads = operation == SimDisk.Operation.READ;
-        boolean names = operation == SimDisk.Operation.CHANGE || operation == SimDisk.Operation.SYNC_DIRECTORY;
-        double crash = reads ? 0 : names ? Math.max(crashAtName, crashAtOperation) : crashAtOperation;
+        boolean changesDirectory =
+                operation == SimDisk.Operation.CHANGE || operation == SimDisk.Operation.SYNC_DIRECTORY;
+        double crash =
+                reads ? 0 : changesDirectory ? Math.max(crashAtDirectoryChange, crashAtOperation) : crashAtOperation;
         if (crash > 0 && random.chance(crash)) {
-            crashes++;
+            crashCount++;
             String where = operation + " " + path + " of " + bytes + " bytes";
             member.crash("at " + where);
             throw new SimulatedCrash(where);
         }
         double fails = reads ? readFailure : failure;
         if (fails > 0 && random.chance(fails)) {
-            failures++;
-            member.mayFail("its disk fails at " + operation + " " + path);
+            failureCount++;
+            member.allowFailure("its disk fails at " + operation + " " + path);
             throw new IOException("Input/output error: " + operation + " " + path);
         }
     }

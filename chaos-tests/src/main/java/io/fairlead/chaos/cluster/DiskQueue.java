@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Models limited disk bandwidth. Syncs run one at a time, and each takes time in proportion to the unsynced bytes of
- * its file. Without a {@linkplain #limit limit}, no time is added.
+ * its file. Without a {@linkplain #limitBandwidth limit}, no time is added.
  *
  * <p><b>Threads:</b> one.
  */
@@ -19,10 +19,10 @@ public final class DiskQueue {
     private final Scheduler scheduler;
     private final SimTasks tasks;
     private final Map<String, Long> dirtyBytes = new HashMap<>();
-    private final Deque<Busy> busy = new ArrayDeque<>();
+    private final Deque<BusyInterval> busy = new ArrayDeque<>();
     private long bytesPerSecond;
 
-    private record Busy(long from, long to) {}
+    private record BusyInterval(long from, long to) {}
 
     DiskQueue(Scheduler scheduler, SimTasks tasks) {
         this.scheduler = scheduler;
@@ -30,11 +30,11 @@ public final class DiskQueue {
     }
 
     /** Limits the disk's bandwidth from now on. */
-    public void limit(long bytesPerSecond) {
+    public void limitBandwidth(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    void before(SimDisk.Operation operation, String path, int bytes) {
+    void beforeOperation(SimDisk.Operation operation, String path, int bytes) {
         if (bytesPerSecond == 0) {
             return;
         }
@@ -43,7 +43,7 @@ public final class DiskQueue {
         } else if (operation == SimDisk.Operation.SYNC) {
             Long dirty = dirtyBytes.remove(path);
             if (dirty != null) {
-                book(TimeUnit.SECONDS.toNanos(dirty) / bytesPerSecond);
+                reserveDiskTime(TimeUnit.SECONDS.toNanos(dirty) / bytesPerSecond);
             }
         }
     }
@@ -52,13 +52,13 @@ public final class DiskQueue {
      * Reserves the disk for a sync. The syncs of one task are queued one after another, although the task runs at a
      * single virtual instant.
      */
-    private void book(long nanos) {
+    private void reserveDiskTime(long nanos) {
         long from = scheduler.now();
         if (!busy.isEmpty()) {
             from = Math.max(from, busy.getLast().to);
         }
-        busy.addLast(new Busy(from, from + nanos));
-        tasks.use(nanos);
+        busy.addLast(new BusyInterval(from, from + nanos));
+        tasks.consumeTime(nanos);
     }
 
     /** Returns how long a sync that starts now must wait for the sync in progress. */

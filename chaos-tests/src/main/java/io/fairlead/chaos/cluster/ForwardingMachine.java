@@ -15,56 +15,56 @@ import java.util.List;
  * @param <R> the result type
  */
 public abstract class ForwardingMachine<M extends StateMachine<R>, R> implements StateMachine<R> {
-    private final M real;
+    private final M delegate;
 
     /**
      * Wraps a state machine.
      *
-     * @param real the wrapped state machine, which is closed together with this one
+     * @param delegate the wrapped state machine, which is closed together with this one
      */
-    protected ForwardingMachine(M real) {
-        this.real = real;
+    protected ForwardingMachine(M delegate) {
+        this.delegate = delegate;
     }
 
     /** {@return the wrapped state machine} */
-    public final M real() {
-        return real;
+    public final M delegate() {
+        return delegate;
     }
 
     @Override
     public boolean neverWaits() {
-        return real.neverWaits();
+        return delegate.neverWaits();
     }
 
     @Override
     public final R apply(Command command) {
-        List<R> answers = new ArrayList<>(1);
-        applyAll(List.of(command), (position, answer) -> answers.add(answer));
-        return answers.get(0);
+        List<R> results = new ArrayList<>(1);
+        applyAll(List.of(command), (position, result) -> results.add(result));
+        return results.get(0);
     }
 
     @Override
     public void applyAll(List<Command> commands, Results<R> results) {
-        real.applyAll(commands, results);
+        delegate.applyAll(commands, results);
     }
 
     @Override
     public long durableIndex() {
-        return real.durableIndex();
+        return delegate.durableIndex();
     }
 
     @Override
     public Snapshot snapshot() {
-        return real.snapshot();
+        return delegate.snapshot();
     }
 
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
-        real.restore(snapshot, lastIncludedIndex);
+        delegate.restore(snapshot, lastIncludedIndex);
     }
 
     @Override
     public void close() {
-        real.close();
+        delegate.close();
     }
 }

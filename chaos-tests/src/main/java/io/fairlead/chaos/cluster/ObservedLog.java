@@ -16,22 +16,22 @@ import java.util.List;
  */
 final class ObservedLog implements LogStore {
     private final LogStore real;
-    private final SurvivingLog surviving;
+    private final DurableLogModel model;
 
-    ObservedLog(LogStore real, SurvivingLog surviving) {
+    ObservedLog(LogStore real, DurableLogModel model) {
         this.real = real;
-        this.surviving = surviving;
-        surviving.found(real.recovered());
+        this.model = model;
+        model.checkRecoveredLog(real.recovered());
     }
 
     /** Models what a log must contain after a crash: all synced writes, followed by any prefix of the unsynced ones. */
-    static final class SurvivingLog {
+    static final class DurableLogModel {
         private final long member;
         private DurableImage image = new DurableImage();
         private final List<Write> unsynced = new ArrayList<>();
         private boolean known;
 
-        SurvivingLog(long member) {
+        DurableLogModel(long member) {
             this.member = member;
         }
 
@@ -40,8 +40,8 @@ final class ObservedLog implements LogStore {
         }
 
         /** Records an injected data loss, so that the next recovered log is accepted unchecked. */
-        void forget() {
-            image = image.lost();
+        void recordDataLoss() {
+            image = image.afterDataLoss();
             unsynced.clear();
             known = false;
         }
@@ -50,46 +50,46 @@ final class ObservedLog implements LogStore {
          * Resets the model after the disk was replaced or legitimately modified. No member relies on the previous
          * content.
          */
-        void anew() {
+        void reset() {
             image = new DurableImage();
             unsynced.clear();
             known = false;
         }
 
         /** Records that a snapshot has become durable. */
-        void published(SnapshotMeta snapshot) {
-            image.snapshot(snapshot.lastIncluded());
+        void onSnapshotPublished(SnapshotMeta snapshot) {
+            image.recordSnapshot(snapshot.lastIncluded());
         }
 
         /** Checks at startup that the newest published snapshot was not lost. */
-        void foundSnapshot(EntryId latest) {
+        void checkRecoveredSnapshot(EntryId latest) {
             if (latest.index() < image.snapshot().index()) {
                 throw new SafetyViolation(
                         "I6c",
                         "a crash loses no published snapshot",
                         "member " + member + " published " + image.snapshot() + " and found " + latest);
             }
-            image.snapshot(latest);
+            image.recordSnapshot(latest);
         }
 
-        private void found(Recovered recovered) {
+        private void checkRecoveredLog(Recovered recovered) {
             DurableImage found = new DurableImage();
-            found.recovered(recovered);
-            found.snapshot(image.snapshot());
+            found.loadRecovered(recovered);
+            found.recordSnapshot(image.snapshot());
             DurableImage expected = image.copy();
-            boolean explained = !known || recovered.damage() != null || found.isSameAs(expected);
-            for (int i = 0; i < unsynced.size() && !explained; i++) {
+            boolean matches = !known || recovered.damage() != null || found.isSameAs(expected);
+            for (int i = 0; i < unsynced.size() && !matches; i++) {
                 expected.write(unsynced.get(i));
-                explained = found.isSameAs(expected);
+                matches = found.isSameAs(expected);
             }
-            if (!explained) {
+            if (!matches) {
                 throw new SafetyViolation(
                         "I6b",
                         "synced data survives a crash",
                         "member " + member + " synced " + image + ", wrote " + unsynced.size()
                                 + " more batches, and recovered " + found);
             }
-            found.foundBehind(image);
+            found.inheritLossHistory(image);
             known = true;
             image = found;
             unsynced.clear();
@@ -103,17 +103,17 @@ final class ObservedLog implements LogStore {
 
     @Override
     public void append(Write write) throws IOException {
-        surviving.unsynced.add(write);
+        model.unsynced.add(write);
         real.append(write);
     }
 
     @Override
     public void sync() throws IOException {
         real.sync();
-        for (int i = 0; i < surviving.unsynced.size(); i++) {
-            surviving.image.write(surviving.unsynced.get(i));
+        for (int i = 0; i < model.unsynced.size(); i++) {
+            model.image.write(model.unsynced.get(i));
         }
-        surviving.unsynced.clear();
+        model.unsynced.clear();
     }
 
     @Override

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Wraps the real log and snapshot stores of one process run, and reports what they make durable. */
 final class ObservedStores implements Stores {
     private final Stores real;
-    private final ObservedLog.SurvivingLog log;
+    private final ObservedLog.DurableLogModel log;
     private final Consumer<SnapshotMeta> snapshots;
 
-    ObservedStores(Stores real, ObservedLog.SurvivingLog log, Consumer<SnapshotMeta> snapshots) {
+    ObservedStores(Stores real, ObservedLog.DurableLogModel log, Consumer<SnapshotMeta> snapshots) {
         this.real = real;
         this.log = log;
         this.snapshots = snapshots;
@@ -34,7 +34,8 @@ final class ObservedStores implements Stores {
     @Override
     public SnapshotStore openSnapshots(Disk disk, String directory) throws IOException {
         SnapshotStore opened = real.openSnapshots(disk, directory);
-        log.foundSnapshot(opened.latest().map(SnapshotMeta::lastIncluded).orElse(EntryId.ZERO));
+        log.checkRecoveredSnapshot(
+                opened.latest().map(SnapshotMeta::lastIncluded).orElse(EntryId.ZERO));
         return new ObservedSnapshots(opened);
     }
 
@@ -96,7 +97,7 @@ final class ObservedStores implements Stores {
         @Override
         public SnapshotMeta publish() throws IOException {
             SnapshotMeta published = draft.publish();
-            log.published(published);
+            log.onSnapshotPublished(published);
             snapshots.accept(published);
             return published;
         }
@@ -129,7 +130,7 @@ final class ObservedStores implements Stores {
         @Override
         public void publish() throws IOException {
             incoming.publish();
-            log.published(meta);
+            log.onSnapshotPublished(meta);
             snapshots.accept(meta);
         }
 

@@ -1,12 +1,12 @@
 package io.fairlead.chaos.cluster;
 
+import io.fairlead.chaos.invariant.AppliedIsDurable;
 import io.fairlead.chaos.invariant.ConfigurationMatchesLog;
 import io.fairlead.chaos.invariant.Invariants;
-import io.fairlead.chaos.invariant.LeaseIsPromised;
+import io.fairlead.chaos.invariant.LeaderLeaseSafety;
 import io.fairlead.chaos.invariant.OnlyVotersLead;
 import io.fairlead.chaos.invariant.ReadIdsAreUnique;
 import io.fairlead.chaos.invariant.ReadsAreConfirmed;
-import io.fairlead.chaos.invariant.UsedIsDurable;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.sim.Scheduler;
 import io.fairlead.chaos.sim.SimNetwork;
@@ -50,7 +50,7 @@ public final class SimCluster<R> {
 
     private static final int TRACED_EVENTS = 4096;
 
-    private final boolean prefersLeaders;
+    private final boolean hasDifferentPriorities;
     private final long seed;
     private final RaftConfig config;
     private final LongFunction<StateMachine<R>> machines;
@@ -60,9 +60,9 @@ public final class SimCluster<R> {
     private final SimNetwork network;
     private final TreeMap<Long, SimMember<R>> members = new TreeMap<>();
     private final List<SimMember<R>> byId;
-    private final int founders;
+    private final int initialVoterCount;
     private final TreeMap<Long, Invariants> checks = new TreeMap<>();
-    private final List<Companion> companions = new ArrayList<>();
+    private final List<SecondaryGroup> secondaryGroups = new ArrayList<>();
     private final List<Consumer<SimMember<R>>> leaderObservers = new ArrayList<>();
     private @Nullable Throwable failure;
 
@@ -95,68 +95,68 @@ public final class SimCluster<R> {
             int priority = preferences.chance(0.2) ? preferences.between(1, 3) : Member.DEFAULT_PRIORITY;
             first.add(new Member(id, addressOf(id), 0, priority));
         }
-        this.prefersLeaders =
+        this.hasDifferentPriorities =
                 first.stream().mapToInt(Member::priority).distinct().count() > 1;
-        Membership founding = new Membership(first, List.of())
+        Membership initialMembership = new Membership(first, List.of())
                 .withLeaderLease(Randomness.of(seed, "leases").chance(0.4));
         Membership joining = new Membership(List.of(), List.of());
-        double spread = founding.leaderLease() ? Math.min(maxDrift, MAX_DRIFT_WITH_LEASES) : maxDrift;
+        double spread = initialMembership.leaderLease() ? Math.min(maxDrift, MAX_DRIFT_WITH_LEASES) : maxDrift;
         for (long id = 1; id <= voters + spares; id++) {
             double rate = 1 + (2 * drift.unit() - 1) * spread;
-            members.put(id, new SimMember<>(this, id, id <= voters ? founding : joining, rate));
+            members.put(id, new SimMember<>(this, id, id <= voters ? initialMembership : joining, rate));
         }
         byId = List.copyOf(members.values());
-        this.founders = voters;
+        this.initialVoterCount = voters;
         Invariants invariants = new Invariants(members);
-        invariants.add(new LeaseIsPromised(config.electionTimeout().toNanos()));
+        invariants.add(new LeaderLeaseSafety(config.electionTimeout().toNanos()));
         invariants.add(new ReadIdsAreUnique());
         invariants.add(new ReadsAreConfirmed());
-        invariants.add(new UsedIsDurable());
+        invariants.add(new AppliedIsDurable());
         invariants.add(new OnlyVotersLead());
         invariants.add(new ConfigurationMatchesLog(invariants.logs()));
         checks.put(CLUSTER, invariants);
-        network.onEverySend((message, group) -> {
+        network.addSendObserver((message, group) -> {
             if (group == GROUP) {
                 member(message.from()).onSend(message);
-            } else if (group > GROUP && group <= GROUP + companions.size()) {
-                invariants(() -> companions.get((int) (group - GROUP) - 1).onSend(message));
+            } else if (group > GROUP && group <= GROUP + secondaryGroups.size()) {
+                runCheck(() -> secondaryGroups.get((int) (group - GROUP) - 1).onSend(message));
             }
         });
         scheduler.afterEachEvent(this::afterEvent);
     }
 
     /** Adds secondary Raft groups to the processes of the initial members. Must be called before any member starts. */
-    public void addCompanions(int count) {
+    public void addSecondaryGroups(int count) {
         for (int i = 0; i < count; i++) {
-            Companion companion = new Companion(this, GROUP + companions.size() + 1);
-            byId.subList(0, founders).forEach(companion::add);
-            companions.add(companion);
+            SecondaryGroup secondaryGroup = new SecondaryGroup(this, GROUP + secondaryGroups.size() + 1);
+            byId.subList(0, initialVoterCount).forEach(secondaryGroup::add);
+            secondaryGroups.add(secondaryGroup);
         }
     }
 
-    List<Companion> companions() {
-        return companions;
+    List<SecondaryGroup> secondaryGroups() {
+        return secondaryGroups;
     }
 
     /** Starts sending occasional requests to the secondary groups. */
-    public void startCompanions() {
-        companions.forEach(Companion::start);
+    public void startSecondaryGroupClients() {
+        secondaryGroups.forEach(SecondaryGroup::start);
     }
 
     /** Stops sending requests to the secondary groups. */
-    public void stopCompanions() {
-        companions.forEach(Companion::stop);
+    public void stopSecondaryGroupClients() {
+        secondaryGroups.forEach(SecondaryGroup::stop);
     }
 
     /** Returns true if every secondary group has converged, or cannot converge because a member is permanently down. */
-    public boolean companionsHaveComeTogether() {
-        return byId.subList(0, founders).stream().anyMatch(SimMember::isGivenUp)
-                || companions.stream().allMatch(Companion::hasComeTogether);
+    public boolean haveSecondaryGroupsConverged() {
+        return byId.subList(0, initialVoterCount).stream().anyMatch(SimMember::isPermanentlyDown)
+                || secondaryGroups.stream().allMatch(SecondaryGroup::hasConverged);
     }
 
     /** Returns whether the initial members have different election priorities, which can cause leadership transfers. */
-    public boolean prefersLeaders() {
-        return prefersLeaders;
+    public boolean hasDifferentPriorities() {
+        return hasDifferentPriorities;
     }
 
     static String addressOf(long id) {
@@ -207,17 +207,17 @@ public final class SimCluster<R> {
     }
 
     /** Returns the number of initial voters. Their IDs start at 1. */
-    public int founders() {
-        return founders;
+    public int initialVoterCount() {
+        return initialVoterCount;
     }
 
     /** Returns the invariants of the original cluster. */
-    public Invariants checks() {
-        return checks(CLUSTER);
+    public Invariants invariants() {
+        return invariants(CLUSTER);
     }
 
     /** Returns the invariants of the cluster with the given ID. */
-    public Invariants checks(long clusterId) {
+    public Invariants invariants(long clusterId) {
         return Objects.requireNonNull(checks.get(clusterId));
     }
 
@@ -225,12 +225,12 @@ public final class SimCluster<R> {
      * Starts checking a cluster that disaster recovery has created. See {@link Invariants#Invariants(Map, EntryId,
      * long)}.
      */
-    public void goesOnAs(long clusterId, EntryId beforeFirst, long forcedIndex) {
+    public void addRecoveredCluster(long clusterId, EntryId beforeFirst, long forcedIndex) {
         checks.computeIfAbsent(clusterId, any -> new Invariants(members, beforeFirst, forcedIndex));
     }
 
     /** Registers an observer that is called whenever a member becomes leader. */
-    public void onEveryLeader(Consumer<SimMember<R>> observer) {
+    public void addLeaderObserver(Consumer<SimMember<R>> observer) {
         leaderObservers.add(observer);
     }
 
@@ -247,7 +247,7 @@ public final class SimCluster<R> {
     }
 
     /** Stops the run with a failure. Only the first failure is kept. */
-    public void failed(Throwable cause) {
+    public void reportFailure(Throwable cause) {
         if (failure == null) {
             failure = cause;
             trace.add(0, "FAILED:", cause);
@@ -260,39 +260,39 @@ public final class SimCluster<R> {
     }
 
     /** Returns whether the run has had no failure so far. */
-    boolean isFine() {
+    boolean hasNoFailure() {
         return failure == null;
     }
 
     /**
      * Runs a check. A violation stops the run instead of being thrown into the code of the member that is executing.
      */
-    void invariants(Runnable check) {
+    void runCheck(Runnable check) {
         if (failure == null) {
             try {
                 check.run();
             } catch (AssertionError violation) {
-                failed(violation);
+                reportFailure(violation);
             }
         }
     }
 
     private void afterEvent() {
-        long touched = tasks.takeTouched();
-        if (touched == 0 || !isFine()) {
+        long steppedMember = tasks.takeSteppedMember();
+        if (steppedMember == 0 || !hasNoFailure()) {
             return;
         }
-        SimMember<R> member = member(touched);
+        SimMember<R> member = member(steppedMember);
         if (!member.isUp()) {
             return;
         }
         try {
-            member.checks().afterStep(member);
-            for (int i = 0; i < companions.size(); i++) {
-                companions.get(i).afterStep(touched);
+            member.invariants().afterStep(member);
+            for (int i = 0; i < secondaryGroups.size(); i++) {
+                secondaryGroups.get(i).afterStep(steppedMember);
             }
         } catch (AssertionError violation) {
-            failed(violation);
+            reportFailure(violation);
         }
     }
 
@@ -303,7 +303,7 @@ public final class SimCluster<R> {
 
     /** Advances virtual time to {@code time}, or to the first failure. Returns false if the run has failed. */
     public boolean runUntil(long time) {
-        while (failure == null && scheduler.step(time)) {}
+        while (failure == null && scheduler.runNextEvent(time)) {}
         if (failure == null) {
             scheduler.runUntil(time);
         }
@@ -316,7 +316,7 @@ public final class SimCluster<R> {
         long bestTerm = 0;
         for (SimMember<R> member : members.values()) {
             RaftServer server = member.server();
-            if (server != null && member.leads() && server.term() > bestTerm) {
+            if (server != null && member.isLeader() && server.term() > bestTerm) {
                 best = member;
                 bestTerm = server.term();
             }

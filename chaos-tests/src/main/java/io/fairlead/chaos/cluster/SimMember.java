@@ -21,7 +21,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a simulated cluster. Its disk and clock persist, while each {@linkplain Life process run} has a new,
+ * One member of a simulated cluster. Its disk and clock persist, while each {@linkplain ProcessRun process run} has a new,
  * real {@link io.fairlead.raft.RaftNode}.
  *
  * <p><b>Threads:</b> one.
@@ -32,31 +32,31 @@ public final class SimMember<R> implements MemberView {
     private final SimDisk disk;
     private final SimClock clock;
     private final Randomness random;
-    private final ObservedLog.SurvivingLog survivingLog;
-    private int statesLost;
+    private final ObservedLog.DurableLogModel durableLogModel;
+    private int stateLossCount;
     private final DiskFaults diskFaults;
     private final DiskQueue diskQueue;
 
     private long clusterId = SimCluster.CLUSTER;
     private Membership initial;
-    private @Nullable Invariants checks;
-    private int life;
-    private int stoppingLife;
-    private @Nullable Life<R> present;
+    private @Nullable Invariants invariants;
+    private int processRun;
+    private int stoppingRun;
+    private @Nullable ProcessRun<R> currentProcess;
     private boolean mayFail;
-    private boolean damaged;
-    private boolean givenUp;
+    private boolean corrupt;
+    private boolean permanentlyDown;
     private boolean mayBeRefused;
 
-    SimMember(SimCluster<R> cluster, long id, Membership founders, double clockRate) {
+    SimMember(SimCluster<R> cluster, long id, Membership initialMembers, double clockRate) {
         this.cluster = cluster;
         this.id = id;
-        this.initial = founders;
+        this.initial = initialMembers;
         long seed = cluster.seed();
         this.random = Randomness.of(seed, "member", id);
         this.disk = new SimDisk(Randomness.of(seed, "disk", id));
         this.clock = new SimClock(cluster.tasks(), random.below(1_000_000_000_000L), clockRate);
-        this.survivingLog = new ObservedLog.SurvivingLog(id);
+        this.durableLogModel = new ObservedLog.DurableLogModel(id);
         this.diskQueue = new DiskQueue(cluster.scheduler(), cluster.tasks());
         this.diskFaults = new DiskFaults(Randomness.of(seed, "disk-faults", id), cluster.scheduler());
     }
@@ -67,54 +67,54 @@ public final class SimMember<R> implements MemberView {
     }
 
     @Override
-    public int life() {
-        return life;
+    public int processRun() {
+        return processRun;
     }
 
     @Override
     public @Nullable RaftServer server() {
-        return present == null ? null : present.server();
+        return currentProcess == null ? null : currentProcess.server();
     }
 
     @Override
-    public DurableImage durable() {
-        return survivingLog.image();
+    public DurableImage durableState() {
+        return durableLogModel.image();
     }
 
     /** Returns whether the member's process is running. */
     public boolean isUp() {
-        return present != null && present.workers().isAlive();
+        return currentProcess != null && currentProcess.workers().isAlive();
     }
 
     /** Returns whether the member considers itself the leader. */
-    public boolean leads() {
+    public boolean isLeader() {
         RaftServer server = server();
-        return server != null && isUp() && server.leads();
+        return server != null && isUp() && server.isLeader();
     }
 
     /** Returns whether the member's process is still running but is shutting down. */
     public boolean isStopping() {
-        return isUp() && stoppingLife == life;
+        return isUp() && stoppingRun == processRun;
     }
 
     /** Returns the member's Raft group, or null while the member is down. */
     public @Nullable RaftGroup<R> group() {
-        return present != null && isUp() ? present.group() : null;
+        return currentProcess != null && isUp() ? currentProcess.group() : null;
     }
 
     /** Returns the state machine of the running process, or null while the member is down. */
     public @Nullable StateMachine<R> machine() {
-        return present != null && isUp() ? present.machine() : null;
+        return currentProcess != null && isUp() ? currentProcess.machine() : null;
     }
 
     /** Returns the workers of the running process, or null while the member is down. */
     public @Nullable SimWorkers workers() {
-        return present != null && isUp() ? present.workers() : null;
+        return currentProcess != null && isUp() ? currentProcess.workers() : null;
     }
 
     /** Returns the current value of a metric of the member's Raft group. */
     public long gauge(Metric metric) {
-        return present == null ? 0 : present.gauge(metric);
+        return currentProcess == null ? 0 : currentProcess.gauge(metric);
     }
 
     /** Returns the member's disk, which survives restarts. */
@@ -127,8 +127,8 @@ public final class SimMember<R> implements MemberView {
         return clock;
     }
 
-    ObservedLog.SurvivingLog survivingLog() {
-        return survivingLog;
+    ObservedLog.DurableLogModel durableLogModel() {
+        return durableLogModel;
     }
 
     /** Returns the faults that are injected into the member's disk. */
@@ -146,27 +146,27 @@ public final class SimMember<R> implements MemberView {
      * process run.
      */
     public void start() {
-        if (isUp() || givenUp) {
+        if (isUp() || permanentlyDown) {
             return;
         }
-        life++;
-        Life<R> begun = new Life<>(cluster, this, life);
-        present = begun;
-        mayFail = damaged || diskFaults.isFailing() || disk.isLimited();
-        cluster.trace().becomes(id, Trace.State.UP, "starts", "run " + life);
+        processRun++;
+        ProcessRun<R> process = new ProcessRun<>(cluster, this, processRun);
+        currentProcess = process;
+        mayFail = corrupt || diskFaults.isFailing() || disk.hasCapacityLimit();
+        cluster.trace().recordStateChange(id, Trace.State.UP, "starts", "run " + processRun);
         try {
-            begun.open(initial, random);
+            process.open(initial, random);
         } catch (SimulatedCrash crash) {
-            cluster.trace().becomes(id, Trace.State.DOWN, "crashes during startup", crash.getMessage());
+            cluster.trace().recordStateChange(id, Trace.State.DOWN, "crashes during startup", crash.getMessage());
         } catch (RuntimeException | AssertionError failure) {
-            startFailed(failure);
+            onStartFailed(failure);
         }
     }
 
     /**
      * Attempts a start that the data directory should cause to be rejected. Returns true if the member started anyway.
      */
-    public boolean startsWrongly() {
+    public boolean startExpectingRejection() {
         mayBeRefused = true;
         start();
         mayBeRefused = false;
@@ -179,9 +179,9 @@ public final class SimMember<R> implements MemberView {
     }
 
     /** Configures the member to join the given cluster at its next start. Its disk is kept. */
-    public void isOf(long newClusterId) {
+    public void configureToJoin(long newClusterId) {
         clusterId = newClusterId;
-        checks = null;
+        invariants = null;
         initial = new Membership(List.of(), List.of());
     }
 
@@ -189,55 +189,55 @@ public final class SimMember<R> implements MemberView {
      * Records that a tool has modified the disk while the member was down, so that the next recovered log is accepted
      * unchecked.
      */
-    public void diskChanged() {
-        survivingLog.anew();
+    public void onDiskModified() {
+        durableLogModel.reset();
     }
 
     /** Returns the invariants of the cluster for which the member is configured. */
-    Invariants checks() {
-        Invariants known = checks;
+    Invariants invariants() {
+        Invariants known = invariants;
         if (known == null) {
-            known = cluster.checks(clusterId);
-            checks = known;
+            known = cluster.invariants(clusterId);
+            invariants = known;
         }
         return known;
     }
 
-    private void startFailed(Throwable failure) {
-        cluster.trace().becomes(id, Trace.State.DOWN, "cannot start", failure);
+    private void onStartFailed(Throwable failure) {
+        cluster.trace().recordStateChange(id, Trace.State.DOWN, "cannot start", failure);
         kill();
         disk.crash();
         if (failure instanceof AssertionError) {
-            cluster.failed(failure);
-        } else if (damaged) {
-            givenUp = true;
+            cluster.reportFailure(failure);
+        } else if (corrupt) {
+            permanentlyDown = true;
         } else if (!mayFail && !mayBeRefused) {
-            cluster.failed(new AssertionError("member " + id + " cannot start: " + failure, failure));
+            cluster.reportFailure(new AssertionError("member " + id + " cannot start: " + failure, failure));
         }
     }
 
     /** Handles the stop of one of the member's Raft groups. If an error caused the stop, the process crashes. */
-    void groupStopped(int ofLife, @Nullable Throwable cause) {
-        if (ofLife != life || !isUp() || cause == null) {
+    void onGroupStopped(int expectedRun, @Nullable Throwable cause) {
+        if (expectedRun != processRun || !isUp() || cause == null) {
             return;
         }
         cluster.trace().add(id, "stops:", cause);
         if (!mayFail) {
-            cluster.failed(
+            cluster.reportFailure(
                     cause instanceof AssertionError
                             ? cause
                             : new AssertionError("member " + id + " stopped: " + cause, cause));
         }
-        cluster.scheduler().after(1_000_000, id, () -> {
-            if (ofLife == life && isUp()) {
+        cluster.scheduler().scheduleAfter(1_000_000, id, () -> {
+            if (expectedRun == processRun && isUp()) {
                 crash("its group has stopped");
             }
         });
     }
 
     /** Allows the current process to stop with an error, because a fault was injected. */
-    public void mayFail(String why) {
-        cluster.trace().add(id, "may fail:", why);
+    public void allowFailure(String reason) {
+        cluster.trace().add(id, "may fail:", reason);
         mayFail = true;
     }
 
@@ -245,66 +245,66 @@ public final class SimMember<R> implements MemberView {
      * Records that the member's durable data was corrupted. The member may then stop or refuse to start, but must not
      * violate safety.
      */
-    public void damaged(String how) {
-        cluster.trace().add(id, "has corrupt data:", how);
-        damaged = true;
+    public void markCorrupt(String reason) {
+        cluster.trace().add(id, "has corrupt data:", reason);
+        corrupt = true;
         mayFail = true;
     }
 
     /** Returns whether the member refused to start with corrupt data, and is therefore permanently down. */
-    public boolean isGivenUp() {
-        return givenUp;
+    public boolean isPermanentlyDown() {
+        return permanentlyDown;
     }
 
     /** Checks the invariants for an outgoing message before it enters the network. */
     void onSend(RaftMessage message) {
-        if (cluster.isFine()) {
+        if (cluster.hasNoFailure()) {
             try {
-                checks().onSend(this, message);
+                invariants().onSend(this, message);
             } catch (AssertionError violation) {
-                cluster.failed(violation);
+                cluster.reportFailure(violation);
             }
         }
     }
 
     private void kill() {
-        if (present != null) {
-            present.end();
+        if (currentProcess != null) {
+            currentProcess.kill();
         }
         cluster.network().disconnect(id);
     }
 
     /** Simulates a power loss: kills the process, and may lose or tear its unsynced writes. */
-    public void crash(String why) {
+    public void crash(String reason) {
         if (isUp()) {
-            cluster.trace().becomes(id, Trace.State.DOWN, "CRASHES:", why);
+            cluster.trace().recordStateChange(id, Trace.State.DOWN, "CRASHES:", reason);
             kill();
             disk.crash();
         }
     }
 
     /** Kills the process. The machine keeps running, so unsynced writes are preserved. */
-    public void exit(String why) {
+    public void exit(String reason) {
         if (isUp()) {
-            cluster.trace().becomes(id, Trace.State.DOWN, "EXITS:", why);
+            cluster.trace().recordStateChange(id, Trace.State.DOWN, "EXITS:", reason);
             kill();
             disk.processExit();
         }
     }
 
     /** Shuts the member down gracefully, transferring leadership first. */
-    public void stopGracefully(Duration patience) {
-        Group<R> stopping = present == null ? null : present.group();
+    public void stopGracefully(Duration timeout) {
+        Group<R> stopping = currentProcess == null ? null : currentProcess.group();
         if (stopping == null) {
             return;
         }
-        int thisLife = life;
-        stoppingLife = life;
+        int currentRun = processRun;
+        stoppingRun = processRun;
         cluster.trace().add(id, "is asked to stop", null);
-        stopping.beginClose(patience);
+        stopping.beginClose(timeout);
         stopping.stopped()
                 .handle((none, failure) -> {
-                    if (life == thisLife) {
+                    if (processRun == currentRun) {
                         exit(failure == null ? "graceful shutdown" : "its log could not be closed");
                     }
                     return failure == null;
@@ -316,35 +316,35 @@ public final class SimMember<R> implements MemberView {
      * Crashes the member and flips one bit of its log. The bit is never in the last segment, so the corruption cannot
      * be mistaken for a torn write.
      */
-    public void rot(Randomness choice) {
+    public void corruptLogBit(Randomness choice) {
         crash("log corruption is injected");
         List<String> segments =
                 logFiles().stream().filter(path -> path.endsWith(".log")).toList();
         if (segments.size() > 1) {
             String path = choice.pick(segments.subList(0, segments.size() - 1));
             disk.flipBit(path, choice.below(disk.writtenBytes(path) + 1L), choice.between(0, 7));
-            survivingLog.forget();
+            durableLogModel.recordDataLoss();
         }
     }
 
     /** Crashes the member and deletes all its log files. */
     public void loseLog() {
         crash("its log is lost");
-        logFiles().forEach(disk::lose);
-        survivingLog.forget();
+        logFiles().forEach(disk::loseFile);
+        durableLogModel.recordDataLoss();
     }
 
     /** Crashes the member, and deletes its snapshots and the persistent data of its state machine. */
     public void loseState() {
         crash("its state is lost");
-        filesIn("/snapshot/").forEach(disk::lose);
-        survivingLog.forget();
-        statesLost++;
+        filesIn("/snapshot/").forEach(disk::loseFile);
+        durableLogModel.recordDataLoss();
+        stateLossCount++;
     }
 
     /** Returns how often the persistent data of the state machine has been deleted. */
-    public int statesLost() {
-        return statesLost;
+    public int stateLossCount() {
+        return stateLossCount;
     }
 
     private List<String> logFiles() {
@@ -361,10 +361,10 @@ public final class SimMember<R> implements MemberView {
      * Crashes the member and replaces its disk with an empty one. A sole initial voter is reconfigured to join, as an
      * operator would do, because it would otherwise bootstrap a second cluster.
      */
-    public void wipe() {
+    public void wipeDisk() {
         crash("its disk is lost");
         disk.wipe();
-        survivingLog.forget();
+        durableLogModel.recordDataLoss();
         if (initial.voters().size() == 1) {
             initial = new Membership(List.of(), List.of());
         }
@@ -374,13 +374,13 @@ public final class SimMember<R> implements MemberView {
     public String statusLine() {
         RaftServer server = server();
         if (server == null) {
-            return String.format("n%d run %-3d down      disk: %s", id, life, durable());
+            return String.format("n%d run %-3d down      disk: %s", id, processRun, durableState());
         }
         return String.format(
                 "n%d run %-3d %-13s term %-4d vote %-2d leader %-2d log %d..%d durable %d commit %d applied %d"
                         + " config %s voters %s%s",
                 id,
-                life,
+                processRun,
                 server.role(),
                 server.term(),
                 server.votedFor(),

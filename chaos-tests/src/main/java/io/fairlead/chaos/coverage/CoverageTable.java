@@ -14,19 +14,19 @@ import org.jacoco.core.analysis.ICounter;
 import org.jacoco.core.analysis.ILine;
 import org.jacoco.core.analysis.ISourceFileCoverage;
 
-/** Prints the results of a {@link Coverage} as a table. */
+/** Prints the results of a {@link CoverageCollector} as a table. */
 public final class CoverageTable {
     private static final String ROW = "%-24s %13s %15s   %s%n";
 
     private final int runs;
-    private final Map<String, List<Coverage.Way>> ways;
+    private final Map<String, List<CoverageCollector.Block>> blocks;
     private final Map<String, List<ISourceFileCoverage>> packages;
 
     /** Creates a table of the coverage collected so far. */
-    public CoverageTable(Coverage coverage) {
-        this.runs = coverage.runs();
-        this.ways = coverage.ways();
-        this.packages = coverage.files().stream()
+    public CoverageTable(CoverageCollector coverage) {
+        this.runs = coverage.runCount();
+        this.blocks = coverage.blocksByFile();
+        this.packages = coverage.fileCoverage().stream()
                 .filter(file -> file.getLineCounter().getTotalCount() > 0)
                 .sorted(Comparator.comparing(ISourceFileCoverage::getName))
                 .collect(Collectors.groupingBy(ISourceFileCoverage::getPackageName, TreeMap::new, Collectors.toList()));
@@ -40,41 +40,43 @@ public final class CoverageTable {
                 out.printf(
                         ROW,
                         "  " + file.getName().replace(".java", ""),
-                        share(List.of(file.getLineCounter())),
-                        share(List.of(file.getBranchCounter())),
-                        rarest(file));
+                        formatRatio(List.of(file.getLineCounter())),
+                        formatRatio(List.of(file.getBranchCounter())),
+                        describeRarestBlock(file));
             }
-            out.printf(ROW, "  all", lines(files), branches(files), "");
+            out.printf(ROW, "  all", formatLineCoverage(files), formatBranchCoverage(files), "");
         });
         List<ISourceFileCoverage> all =
                 packages.values().stream().flatMap(List::stream).toList();
-        out.printf(ROW, "all", lines(all), branches(all), "");
+        out.printf(ROW, "all", formatLineCoverage(all), formatBranchCoverage(all), "");
     }
 
-    private static String lines(List<ISourceFileCoverage> files) {
-        return share(files.stream().map(ISourceFileCoverage::getLineCounter).toList());
+    private static String formatLineCoverage(List<ISourceFileCoverage> files) {
+        return formatRatio(
+                files.stream().map(ISourceFileCoverage::getLineCounter).toList());
     }
 
-    private static String branches(List<ISourceFileCoverage> files) {
-        return share(files.stream().map(ISourceFileCoverage::getBranchCounter).toList());
+    private static String formatBranchCoverage(List<ISourceFileCoverage> files) {
+        return formatRatio(
+                files.stream().map(ISourceFileCoverage::getBranchCounter).toList());
     }
 
-    private static String share(Collection<ICounter> counters) {
+    private static String formatRatio(Collection<ICounter> counters) {
         int covered = counters.stream().mapToInt(ICounter::getCoveredCount).sum();
         int total = counters.stream().mapToInt(ICounter::getTotalCount).sum();
         return total == 0 ? "" : covered + " of " + total;
     }
 
-    private String rarest(ISourceFileCoverage file) {
-        return waysOf(file).stream()
-                .filter(way -> way.runs() > 0)
-                .min(Comparator.comparingInt(Coverage.Way::runs))
-                .map(way -> "line " + way.line() + " in " + way.runs() + " of " + runs)
+    private String describeRarestBlock(ISourceFileCoverage file) {
+        return blocksOf(file).stream()
+                .filter(block -> block.runCount() > 0)
+                .min(Comparator.comparingInt(CoverageCollector.Block::runCount))
+                .map(block -> "line " + block.line() + " in " + block.runCount() + " of " + runs)
                 .orElse("");
     }
 
-    private List<Coverage.Way> waysOf(ISourceFileCoverage file) {
-        return ways.getOrDefault(file.getPackageName() + "/" + file.getName(), List.of());
+    private List<CoverageCollector.Block> blocksOf(ISourceFileCoverage file) {
+        return blocks.getOrDefault(file.getPackageName() + "/" + file.getName(), List.of());
     }
 
     /**
@@ -88,7 +90,7 @@ public final class CoverageTable {
             for (ISourceFileCoverage file : files) {
                 Path source = sources.resolve(file.getPackageName()).resolve(file.getName());
                 List<String> text = Files.exists(source) ? Files.readAllLines(source) : List.of();
-                Map<Integer, String> notes = notes(file, rare);
+                Map<Integer, String> notes = lineLabels(file, rare);
                 if (!notes.isEmpty()) {
                     out.println(file.getPackageName().replaceAll(".*/", "") + "/" + file.getName());
                 }
@@ -99,11 +101,11 @@ public final class CoverageTable {
     }
 
     /** Returns a label for each uncovered, partly covered or rarely covered line of a file, by line number. */
-    private Map<Integer, String> notes(ISourceFileCoverage file, int rare) {
+    private Map<Integer, String> lineLabels(ISourceFileCoverage file, int rare) {
         Map<Integer, String> notes = new TreeMap<>();
-        for (Coverage.Way way : waysOf(file)) {
-            if (way.runs() > 0 && way.runs() <= rare) {
-                notes.merge(way.line(), "in " + way.runs(), (one, other) -> one);
+        for (CoverageCollector.Block block : blocksOf(file)) {
+            if (block.runCount() > 0 && block.runCount() <= rare) {
+                notes.merge(block.line(), "in " + block.runCount(), (first, other) -> first);
             }
         }
         for (int number = Math.max(1, file.getFirstLine()); number <= file.getLastLine(); number++) {

@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
 /** Counts, for each JaCoCo probe in one class, how many runs executed it. */
 final class ProbedClass {
     private final byte[] code;
-    private final @Nullable IClassCoverage shape;
+    private final @Nullable IClassCoverage classStructure;
     private int[] runsOfProbe = new int[0];
 
     ProbedClass(byte[] code) {
         this.code = code;
         CoverageBuilder builder = new CoverageBuilder();
         analyze(new ExecutionDataStore(), builder);
-        this.shape = builder.getClasses().stream().findFirst().orElse(null);
+        this.classStructure = builder.getClasses().stream().findFirst().orElse(null);
     }
 
     /** Returns whether the class contains executable code. */
     boolean hasCode() {
-        return shape != null;
+        return classStructure != null;
     }
 
-    private IClassCoverage shape() {
-        IClassCoverage known = shape;
+    private IClassCoverage classStructure() {
+        IClassCoverage known = classStructure;
         if (known == null) {
             throw new IllegalStateException("the class has no executable code");
         }
@@ -39,12 +39,12 @@ final class ProbedClass {
     }
 
     long id() {
-        return shape().getId();
+        return classStructure().getId();
     }
 
     /** Returns the path of the class's source file, including its package. */
-    String file() {
-        return shape().getPackageName() + "/" + shape().getSourceFileName();
+    String sourceFile() {
+        return classStructure().getPackageName() + "/" + classStructure().getSourceFileName();
     }
 
     void add(boolean[] probes) {
@@ -69,8 +69,8 @@ final class ProbedClass {
      * Returns a block for each probe that maps to a source line. Static initializers are excluded, because they run
      * only once per JVM.
      */
-    List<Coverage.Way> ways() {
-        List<Coverage.Way> ways = new ArrayList<>();
+    List<CoverageCollector.Block> blocks() {
+        List<CoverageCollector.Block> blocks = new ArrayList<>();
         for (int i = 0; i < runsOfProbe.length; i++) {
             boolean[] alone = new boolean[runsOfProbe.length];
             alone[i] = true;
@@ -79,10 +79,10 @@ final class ProbedClass {
             IClassCoverage executed = builder.getClasses().iterator().next();
             int line = lastLine(executed);
             if (line > 0 && !isInitializer(executed)) {
-                ways.add(new Coverage.Way(line, runsOfProbe[i]));
+                blocks.add(new CoverageCollector.Block(line, runsOfProbe[i]));
             }
         }
-        return ways;
+        return blocks;
     }
 
     private static boolean isInitializer(IClassCoverage executed) {
@@ -102,7 +102,7 @@ final class ProbedClass {
     private void analyze(boolean[] executed, CoverageBuilder builder) {
         ExecutionDataStore store = new ExecutionDataStore();
         if (executed.length > 0) {
-            store.put(new ExecutionData(id(), shape().getName(), executed));
+            store.put(new ExecutionData(id(), classStructure().getName(), executed));
         }
         analyze(store, builder);
     }

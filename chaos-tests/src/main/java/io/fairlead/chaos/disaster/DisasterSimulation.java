@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class DisasterSimulation {
     private static final long MILLIS = 1_000_000;
     private static final long LABEL = 14;
-    private static final long NUMBERS_OF_THE_NEW = 1L << 40;
+    private static final long FIRST_VALUE_AFTER_RECOVERY = 1L << 40;
     private static final Set<FaultKind> KINDS = EnumSet.of(
             FaultKind.NET_DELAY,
             FaultKind.NET_LOSS,
@@ -64,8 +64,8 @@ public final class DisasterSimulation {
     private final SimCluster<Long> cluster;
     private final Randomness random;
     private final Nemesis nemesis;
-    private final long patience;
-    private final TreeSet<Long> welcome = new TreeSet<>();
+    private final long timeout;
+    private final TreeSet<Long> newClusterMembers = new TreeSet<>();
     private boolean recovered;
     private long lost;
     private long returned;
@@ -91,10 +91,10 @@ public final class DisasterSimulation {
                 scenario.voters(),
                 scenario.spares() + 2,
                 scenario.maxDrift(),
-                member -> new Journal());
-        cluster.trace().echo(echo);
+                member -> new JournalMachine());
+        cluster.trace().setEcho(echo);
         this.nemesis = new Nemesis(cluster);
-        this.patience = 100 * scenario.config().electionTimeout().toNanos() + 10_000 * MILLIS;
+        this.timeout = 100 * scenario.config().electionTimeout().toNanos() + 10_000 * MILLIS;
     }
 
     /**
@@ -107,9 +107,9 @@ public final class DisasterSimulation {
         try {
             simulation.run();
         } catch (AssertionError violation) {
-            simulation.cluster.failed(violation);
+            simulation.cluster.reportFailure(violation);
         } catch (IOException e) {
-            simulation.cluster.failed(new AssertionError("D4 the recovered cluster makes no progress: " + e, e));
+            simulation.cluster.reportFailure(new AssertionError("D4 the recovered cluster makes no progress: " + e, e));
         }
         return simulation.outcome();
     }
@@ -123,25 +123,26 @@ public final class DisasterSimulation {
 
     private void run() throws IOException {
         cluster.startAll();
-        nemesis.carryOut(scenario.plan());
+        nemesis.scheduleFaults(scenario.plan());
         JournalClients clients = new JournalClients(cluster, SimCluster.CLUSTER, 1);
         if (!cluster.runUntil(scenario.faultyTime())) {
             return;
         }
-        nemesis.end();
-        SimMember<Long> cutOff = cutOffALeader();
+        nemesis.endFaults();
+        SimMember<Long> isolatedLeader = maybeIsolateLeader();
         cluster.members().values().forEach(member -> member.crash("a disaster"));
         clients.stop();
-        List<SimMember<Long>> survivors = survivors(cutOff);
+        List<SimMember<Long>> survivors = chooseSurvivors(isolatedLeader);
         if (survivors.isEmpty()) {
             return; // The configuration has too few voters for a minority to survive.
         }
-        Operator operator = new Operator(cluster);
-        Optional<Operator.Recovered> done = operator.recover(survivors);
+        RecoveryOperator operator = new RecoveryOperator(cluster);
+        Optional<RecoveryOperator.RecoveryResult> done = operator.recover(survivors);
         if (done.isPresent()) {
-            goOn(done.get(), clients, survivors);
-        } else if (operator.objections().stream().noneMatch(each -> each.contains("are a majority in every group"))) {
-            stuck("D1 the tool objects to every survivor: " + operator.objections());
+            runRecoveredCluster(done.get(), clients, survivors);
+        } else if (operator.objections().stream()
+                .noneMatch(element -> element.contains("are a majority in every group"))) {
+            reportLivenessFailure("D1 the tool objects to every survivor: " + operator.objections());
         }
     }
 
@@ -149,21 +150,21 @@ public final class DisasterSimulation {
      * In half of the runs, isolates the leader for a while, so that its log diverges from the entries that the others
      * commit. Returns the isolated leader, or null.
      */
-    private @Nullable SimMember<Long> cutOffALeader() {
+    private @Nullable SimMember<Long> maybeIsolateLeader() {
         SimMember<Long> leader = cluster.leader().orElse(null);
         if (leader == null || random.chance(0.5)) {
             return null;
         }
-        cut(leader, true);
+        setIsolated(leader, true);
         cluster.runUntil(cluster.scheduler().now() + random.between(500L, 3_000L) * MILLIS);
-        cut(leader, false);
+        setIsolated(leader, false);
         return leader;
     }
 
-    private void cut(SimMember<Long> member, boolean off) {
+    private void setIsolated(SimMember<Long> member, boolean isolated) {
         for (Long other : cluster.members().keySet()) {
-            cluster.network().link(member.id(), other).blocked = off;
-            cluster.network().link(other, member.id()).blocked = off;
+            cluster.network().link(member.id(), other).blocked = isolated;
+            cluster.network().link(other, member.id()).blocked = isolated;
         }
     }
 
@@ -171,7 +172,7 @@ public final class DisasterSimulation {
      * Chooses the survivors: a random minority of the voters in the members' configurations. The other voters are
      * declared lost.
      */
-    private List<SimMember<Long>> survivors(@Nullable SimMember<Long> likely) throws IOException {
+    private List<SimMember<Long>> chooseSurvivors(@Nullable SimMember<Long> likely) throws IOException {
         List<SimMember<Long>> all = new ArrayList<>();
         TreeSet<Long> voters = new TreeSet<>();
         for (SimMember<Long> member : cluster.members().values()) {
@@ -197,27 +198,28 @@ public final class DisasterSimulation {
 
     // Running the recovered cluster
 
-    private void goOn(Operator.Recovered done, JournalClients before, List<SimMember<Long>> survivors)
+    private void runRecoveredCluster(
+            RecoveryOperator.RecoveryResult done, JournalClients before, List<SimMember<Long>> survivors)
             throws IOException {
         recovered = true;
         SimMember<Long> base = done.base();
         long clusterId = done.clusterId();
-        GroupState had = done.before().group(SimCluster.GROUP).orElseThrow();
-        DurableImage log = base.durable().copy();
-        checkComparison(had, base, survivors);
-        JournalClients clients = rename(base, clusterId);
-        if (cluster.failure().isPresent() || !await(() -> leads(base))) {
-            stuck("D4 the recovered cluster makes no progress: the survivor does not become leader");
+        GroupState survivorState = done.before().group(SimCluster.GROUP).orElseThrow();
+        DurableImage log = base.durableState().copy();
+        checkSurvivorChoice(survivorState, base, survivors);
+        JournalClients clients = restartInNewCluster(base, clusterId);
+        if (cluster.failure().isPresent() || !await(() -> isReadyLeader(base))) {
+            reportLivenessFailure("D4 the recovered cluster makes no progress: the survivor does not become leader");
             return;
         }
-        welcome.add(base.id());
+        newClusterMembers.add(base.id());
         List<SimMember<Long>> old = cluster.members().values().stream()
                 .filter(member -> member != base && member.disk().files().containsKey("member"))
                 .toList();
         for (SimMember<Long> member : old) {
-            later(() -> comeBack(member, clusterId));
+            runAfterRandomDelay(() -> restartOldMember(member, clusterId));
         }
-        if (!await(() -> true) || !join(base, clusterId)) {
+        if (!await(() -> true) || !addNewMembers(base, clusterId)) {
             return;
         }
         cluster.runUntil(cluster.scheduler().now() + 8_000 * MILLIS);
@@ -227,77 +229,77 @@ public final class DisasterSimulation {
         }
         cluster.runUntil(cluster.scheduler().now() + 4_000 * MILLIS);
         clients.stop();
-        if (!await(() -> allAgree(clusterId))) {
-            stuck("D4 the recovered cluster makes no progress: its members do not converge");
+        if (!await(() -> haveMembersConverged(clusterId))) {
+            reportLivenessFailure("D4 the recovered cluster makes no progress: its members do not converge");
             return;
         }
-        acknowledged = clients.acknowledged().size();
-        checkContent(done.plan(), log, before, clients, numbersOf(base));
+        acknowledged = clients.acknowledgedWrites().size();
+        checkRecoveredData(done.plan(), log, before, clients, appliedValuesOf(base));
     }
 
     /** Restarts the survivor under the new cluster ID, and returns clients for that cluster. */
-    private JournalClients rename(SimMember<Long> base, long clusterId) throws IOException {
-        LogStore.Recovered log =
-                new LogInspector(mount(base), OfflineGroups.directoryOf(SimCluster.GROUP) + "/log").recovered();
-        base.isOf(clusterId);
-        base.diskChanged();
-        cluster.goesOnAs(clusterId, log.beforeFirst(), log.last().index());
+    private JournalClients restartInNewCluster(SimMember<Long> base, long clusterId) throws IOException {
+        LogStore.Recovered log = new LogInspector(mount(base), OfflineGroups.directoryOf(SimCluster.GROUP) + "/log")
+                .readRecoveredState();
+        base.configureToJoin(clusterId);
+        base.onDiskModified();
+        cluster.addRecoveredCluster(clusterId, log.beforeFirst(), log.last().index());
         base.start();
-        return new JournalClients(cluster, clusterId, NUMBERS_OF_THE_NEW);
+        return new JournalClients(cluster, clusterId, FIRST_VALUE_AFTER_RECOVERY);
     }
 
     private static Disk mount(SimMember<Long> member) {
         return member.disk().mount((operation, path, bytes) -> {});
     }
 
-    private boolean leads(SimMember<Long> member) {
+    private boolean isReadyLeader(SimMember<Long> member) {
         RaftServer server = member.server();
-        return server != null && member.leads() && server.isReady();
+        return server != null && member.isLeader() && server.isLeaderReady();
     }
 
-    private void later(Runnable action) {
-        cluster.scheduler().after(random.below(9_000) * MILLIS, LABEL, action);
+    private void runAfterRandomDelay(Runnable action) {
+        cluster.scheduler().scheduleAfter(random.below(9_000) * MILLIS, LABEL, action);
     }
 
     /**
      * Checks that an old member cannot start in the new cluster with its old data, and then restarts it in the old
      * cluster.
      */
-    private void comeBack(SimMember<Long> member, long clusterId) {
+    private void restartOldMember(SimMember<Long> member, long clusterId) {
         if (random.chance(0.3) || member.isUp()) {
             return; // Some old members never restart.
         }
-        member.isOf(clusterId);
-        if (member.startsWrongly()) {
-            cluster.failed(new AssertionError("D3 an old member entered the recovered cluster: " + member));
+        member.configureToJoin(clusterId);
+        if (member.startExpectingRejection()) {
+            cluster.reportFailure(new AssertionError("D3 an old member entered the recovered cluster: " + member));
         }
-        member.isOf(SimCluster.CLUSTER);
+        member.configureToJoin(SimCluster.CLUSTER);
         member.start();
         returned++;
     }
 
     /** Adds up to two members with empty disks to the recovered cluster. Returns false if that fails. */
-    private boolean join(SimMember<Long> base, long clusterId) {
+    private boolean addNewMembers(SimMember<Long> base, long clusterId) {
         List<Member> voters = new ArrayList<>();
         voters.add(SimCluster.memberOf(base.id()));
         for (SimMember<Long> member : cluster.members().values()) {
             if (voters.size() < 3 && !member.disk().files().containsKey("member")) {
                 voters.add(SimCluster.memberOf(member.id()));
-                welcome.add(member.id());
-                member.isOf(clusterId);
+                newClusterMembers.add(member.id());
+                member.configureToJoin(clusterId);
                 member.start();
             }
         }
         boolean[] done = {voters.size() == 1};
-        boolean[] asked = {false};
+        boolean[] inFlight = {false};
         boolean joined = await(() -> {
             RaftGroup<Long> group = base.group();
-            if (!done[0] && !asked[0] && group != null) {
-                asked[0] = true;
+            if (!done[0] && !inFlight[0] && group != null) {
+                inFlight[0] = true;
                 group.changeMembership(new Membership(voters, List.of()), -1)
                         .handle((configuration, failure) -> {
                             done[0] = failure == null;
-                            asked[0] = false;
+                            inFlight[0] = false;
                             return done[0];
                         })
                         .toCompletableFuture()
@@ -306,14 +308,14 @@ public final class DisasterSimulation {
             return done[0];
         });
         if (!joined) {
-            stuck("D4 the recovered cluster makes no progress: new members cannot join");
+            reportLivenessFailure("D4 the recovered cluster makes no progress: new members cannot join");
         }
         return joined;
     }
 
-    private void stuck(String what) {
+    private void reportLivenessFailure(String description) {
         if (cluster.failure().isEmpty()) {
-            cluster.failed(new AssertionError(what));
+            cluster.reportFailure(new AssertionError(description));
         }
     }
 
@@ -322,7 +324,7 @@ public final class DisasterSimulation {
     }
 
     private boolean await(Condition condition) {
-        long end = cluster.scheduler().now() + patience;
+        long end = cluster.scheduler().now() + timeout;
         while (cluster.scheduler().now() < end) {
             if (!cluster.runUntil(cluster.scheduler().now() + 20 * MILLIS)) {
                 return false;
@@ -335,15 +337,15 @@ public final class DisasterSimulation {
         return false;
     }
 
-    private boolean allAgree(long clusterId) {
+    private boolean haveMembersConverged(long clusterId) {
         SortedMap<Long, Long> expected = null;
-        for (Long id : welcome) {
+        for (Long id : newClusterMembers) {
             SimMember<Long> member = cluster.member(id);
             RaftServer server = member.server();
             if (member.clusterId() != clusterId || server == null || server.appliedIndex() < server.lastIndex()) {
                 return false;
             }
-            SortedMap<Long, Long> numbers = numbersOf(member);
+            SortedMap<Long, Long> numbers = appliedValuesOf(member);
             if (expected != null && !expected.equals(numbers)) {
                 return false;
             }
@@ -352,41 +354,42 @@ public final class DisasterSimulation {
         return true;
     }
 
-    private static SortedMap<Long, Long> numbersOf(SimMember<Long> member) {
-        return member.machine() instanceof Journal journal ? journal.numbers() : new java.util.TreeMap<>();
+    private static SortedMap<Long, Long> appliedValuesOf(SimMember<Long> member) {
+        return member.machine() instanceof JournalMachine journal ? journal.appliedValues() : new java.util.TreeMap<>();
     }
 
     // Safety checks
 
     /** Checks that the new cluster has no voters other than the survivor and the members added after recovery. */
     private void checkMembers() {
-        for (Long id : welcome) {
+        for (Long id : newClusterMembers) {
             RaftServer server = cluster.member(id).server();
             if (server != null
                     && server.leader() != 0
-                    && !welcome.containsAll(server.configuration().voters())) {
-                cluster.failed(new AssertionError("D3 an old member entered the recovered cluster: "
+                    && !newClusterMembers.containsAll(server.configuration().voters())) {
+                cluster.reportFailure(new AssertionError("D3 an old member entered the recovered cluster: "
                         + cluster.member(id).statusLine()));
             }
         }
     }
 
     /** Checks that the chosen survivor has every committed entry that any other survivor has. */
-    private void checkComparison(GroupState had, SimMember<Long> base, List<SimMember<Long>> survivors) {
-        ClusterLog logs = cluster.checks().logs();
+    private void checkSurvivorChoice(GroupState survivorState, SimMember<Long> base, List<SimMember<Long>> survivors) {
+        ClusterLog logs = cluster.invariants().logs();
         for (SimMember<Long> other : survivors) {
-            for (long index = 1; index <= logs.committed(); index++) {
+            for (long index = 1; index <= logs.commitIndex(); index++) {
                 EntryId committed = logs.committedAt(index);
-                if (other.durable().holds(committed) && !base.durable().holds(committed)) {
+                if (other.durableState().containsEntry(committed)
+                        && !base.durableState().containsEntry(committed)) {
                     throw new AssertionError("D2 avoidable data loss: entry " + committed + ", which survivor "
-                            + other.id() + " had; the chosen survivor's log ends with " + had.last());
+                            + other.id() + " had; the chosen survivor's log ends with " + survivorState.last());
                 }
             }
         }
     }
 
     /** Returns the log index after which, according to the recovery tool's warning, entries may be lost. */
-    private static long announcedLoss(RecoveryPlan plan) {
+    private static long lossWarningIndex(RecoveryPlan plan) {
         Pattern sentence = Pattern.compile("entries that other members committed after entry (\\d+) .*lost");
         return plan.consequences().stream()
                 .map(sentence::matcher)
@@ -396,17 +399,17 @@ public final class DisasterSimulation {
                 .orElse(Long.MAX_VALUE);
     }
 
-    private void checkContent(
+    private void checkRecoveredData(
             RecoveryPlan plan,
             DurableImage log,
             JournalClients before,
             JournalClients clients,
             SortedMap<Long, Long> numbers) {
-        ClusterLog logs = cluster.checks().logs();
-        GroupState had = plan.base().group(SimCluster.GROUP).orElseThrow();
-        long announced = announcedLoss(plan);
-        before.acknowledged().forEach((index, number) -> {
-            boolean mayBeLost = index > had.commitIndex() && !log.holds(logs.committedAt(index));
+        ClusterLog logs = cluster.invariants().logs();
+        GroupState survivorState = plan.base().group(SimCluster.GROUP).orElseThrow();
+        long announced = lossWarningIndex(plan);
+        before.acknowledgedWrites().forEach((index, number) -> {
+            boolean mayBeLost = index > survivorState.commitIndex() && !log.containsEntry(logs.committedAt(index));
             boolean isLost = !number.equals(numbers.get(index));
             lost += isLost ? 1 : 0;
             if (isLost && index <= announced) {
@@ -414,11 +417,12 @@ public final class DisasterSimulation {
                         + " is lost, but the warnings were " + plan.consequences());
             }
             if (isLost && !mayBeLost) {
-                throw new AssertionError("D2 avoidable data loss: the write at " + index
-                        + "; the survivor knew of commits up to " + had.commitIndex() + " and had " + had.last());
+                throw new AssertionError(
+                        "D2 avoidable data loss: the write at " + index + "; the survivor knew of commits up to "
+                                + survivorState.commitIndex() + " and had " + survivorState.last());
             }
         });
-        clients.acknowledged().forEach((index, number) -> {
+        clients.acknowledgedWrites().forEach((index, number) -> {
             if (!number.equals(numbers.get(index))) {
                 throw new AssertionError(
                         "D2 avoidable data loss: the write at " + index + ", acknowledged by the new cluster");
@@ -428,8 +432,9 @@ public final class DisasterSimulation {
             throw new AssertionError("D2 a number was written twice");
         }
         numbers.forEach((index, number) -> {
-            boolean known =
-                    index <= had.last().index() ? before.mayHaveWritten(number) : clients.mayHaveWritten(number);
+            boolean known = index <= survivorState.last().index()
+                    ? before.mayHaveWritten(number)
+                    : clients.mayHaveWritten(number);
             if (!known) {
                 throw new AssertionError("D3 an old member entered the recovered cluster: entry " + index
                         + " of the new cluster was written in the other one");

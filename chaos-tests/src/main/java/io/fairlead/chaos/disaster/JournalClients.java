@@ -24,7 +24,7 @@ final class JournalClients {
     private final long clusterId;
     private final long firstNumber;
     private final Randomness random;
-    private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
+    private final TreeMap<Long, Long> acknowledgedWrites = new TreeMap<>();
     private long written;
     private boolean running = true;
 
@@ -38,12 +38,12 @@ final class JournalClients {
         this.clusterId = clusterId;
         this.firstNumber = firstNumber;
         this.random = Randomness.of(cluster.seed(), "journal-clients", firstNumber);
-        think();
+        scheduleNextRequest();
     }
 
     /** Returns the acknowledged values, by the log index in the response. */
-    SortedMap<Long, Long> acknowledged() {
-        return acknowledged;
+    SortedMap<Long, Long> acknowledgedWrites() {
+        return acknowledgedWrites;
     }
 
     /** Returns whether these clients have proposed the given value. */
@@ -55,16 +55,16 @@ final class JournalClients {
         running = false;
     }
 
-    private void think() {
-        cluster.scheduler().after(random.exponential(MEAN_THINK_TIME), LABEL, () -> {
+    private void scheduleNextRequest() {
+        cluster.scheduler().scheduleAfter(random.exponential(MEAN_THINK_TIME), LABEL, () -> {
             if (running) {
-                ask();
-                think();
+                sendRequest();
+                scheduleNextRequest();
             }
         });
     }
 
-    private void ask() {
+    private void sendRequest() {
         List<SimMember<Long>> members = cluster.members().values().stream()
                 .filter(member -> member.clusterId() == clusterId && member.isUp())
                 .toList();
@@ -82,18 +82,18 @@ final class JournalClients {
     private void write(RaftGroup<Long> group) {
         long number = firstNumber + written++;
         group.propose(ByteBuffer.allocate(8).putLong(0, number))
-                .handle((index, failure) -> failure == null && acknowledged.put(index, number) == null)
+                .handle((index, failure) -> failure == null && acknowledgedWrites.put(index, number) == null)
                 .toCompletableFuture()
                 .isDone();
     }
 
     private void read(RaftGroup<Long> group) {
-        long before = acknowledged.isEmpty() ? 0 : acknowledged.lastKey();
+        long before = acknowledgedWrites.isEmpty() ? 0 : acknowledgedWrites.lastKey();
         group.readBarrier(Consistency.LINEARIZABLE)
                 .handle((index, failure) -> {
                     if (failure == null && index < before) {
-                        cluster.failed(new AssertionError("W3 a read is served at " + index + ", but the write at "
-                                + before + " was acknowledged before"));
+                        cluster.reportFailure(new AssertionError("W3 a read is served at " + index
+                                + ", but the write at " + before + " was acknowledged before"));
                     }
                     return failure == null;
                 })

@@ -55,9 +55,12 @@ public record FaultPlan(List<Fault> faults, int drawn) {
 
     /** Returns a plan that contains only the faults with the given numbers. */
     public FaultPlan keeping(List<Integer> numbers) {
-        Set<Integer> wanted = Set.copyOf(numbers);
+        Set<Integer> expected = Set.copyOf(numbers);
         return new FaultPlan(
-                faults.stream().filter(fault -> wanted.contains(fault.number())).toList(), drawn);
+                faults.stream()
+                        .filter(fault -> expected.contains(fault.number()))
+                        .toList(),
+                drawn);
     }
 
     /** Returns whether the plan still contains all generated faults. */

@@ -3,7 +3,7 @@ package io.fairlead.chaos.faults;
 import io.fairlead.chaos.cluster.SimCluster;
 import io.fairlead.chaos.cluster.SimMember;
 import io.fairlead.chaos.sim.Randomness;
-import io.fairlead.chaos.sim.Rarities;
+import io.fairlead.chaos.sim.RareConditions;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.message.Configuration;
@@ -17,33 +17,33 @@ import java.util.concurrent.CompletableFuture;
 /** Requests random membership changes that add, remove, replace, promote or demote one or more members. */
 final class MembershipNemesis {
     private final SimCluster<?> cluster;
-    private final boolean asksWrongly;
+    private final boolean sendsInvalidRequests;
     private final List<Request> requests = new ArrayList<>();
 
-    private record Request(SimMember<?> asked, int life, CompletableFuture<?> answer) {
-        boolean isOpen() {
-            return asked.isUp() && asked.life() == life && !answer.isDone();
+    private record Request(SimMember<?> receiver, int processRun, CompletableFuture<?> result) {
+        boolean isPending() {
+            return receiver.isUp() && receiver.processRun() == processRun && !result.isDone();
         }
     }
 
     MembershipNemesis(SimCluster<?> cluster) {
         this.cluster = cluster;
-        this.asksWrongly = Rarities.has(cluster.seed());
+        this.sendsInvalidRequests = RareConditions.areEnabledFor(cluster.seed());
     }
 
     /** Returns whether a requested membership change is still pending. Forgets the completed requests. */
-    boolean isChanging() {
-        requests.removeIf(request -> !request.isOpen());
+    boolean pollPendingChanges() {
+        requests.removeIf(request -> !request.isPending());
         return !requests.isEmpty();
     }
 
-    void change(Randomness random) {
+    void requestRandomChange(Randomness random) {
         List<Long> ids = new ArrayList<>(cluster.members().keySet());
-        SimMember<?> asked =
+        SimMember<?> receiver =
                 cluster.leader().filter(leader -> random.chance(0.9)).isPresent()
                         ? cluster.leader().orElseThrow()
                         : cluster.member(random.pick(ids));
-        RaftGroup<?> group = asked.group();
+        RaftGroup<?> group = receiver.group();
         if (group == null) {
             return;
         }
@@ -67,18 +67,18 @@ final class MembershipNemesis {
                 learners.add(id);
             }
         }
-        if (voters.isEmpty() && !asksWrongly) {
+        if (voters.isEmpty() && !sendsInvalidRequests) {
             return;
         }
         cluster.trace()
-                .add(asked.id(), "receives a membership change to voters " + voters + " learners " + learners, null);
+                .add(receiver.id(), "receives a membership change to voters " + voters + " learners " + learners, null);
         long version = group.status().configurationIndex();
-        long expected = random.chance(0.5) ? -1 : asksWrongly && random.chance(0.2) ? version - 1 : version;
-        Membership wanted = new Membership(members(voters), members(learners), current.leaderLease());
+        long expected = random.chance(0.5) ? -1 : sendsInvalidRequests && random.chance(0.2) ? version - 1 : version;
+        Membership target = new Membership(members(voters), members(learners), current.leaderLease());
         requests.add(new Request(
-                asked,
-                asked.life(),
-                group.changeMembership(wanted, expected)
+                receiver,
+                receiver.processRun(),
+                group.changeMembership(target, expected)
                         .exceptionally(failure -> current)
                         .toCompletableFuture()));
     }

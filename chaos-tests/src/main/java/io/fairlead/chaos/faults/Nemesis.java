@@ -45,10 +45,10 @@ public final class Nemesis {
     private final SimCluster<?> cluster;
     private final List<Long> ids;
     private final Partitions partitions;
-    private final Triggers triggers;
+    private final CrashPointInjector triggers;
     private final MembershipNemesis membership;
-    private final Damage damage;
-    private final Map<FaultKind, Long> counts = new EnumMap<>(FaultKind.class);
+    private final DataLossInjector dataLoss;
+    private final Map<FaultKind, Long> faultCounts = new EnumMap<>(FaultKind.class);
     private boolean active = true;
 
     /** Creates a fault injector for a cluster. It also changes the membership if the plan says so. */
@@ -56,74 +56,75 @@ public final class Nemesis {
         this.cluster = cluster;
         this.ids = List.copyOf(cluster.members().keySet());
         this.partitions = new Partitions(cluster.network(), ids);
-        this.triggers = new Triggers(this, cluster);
+        this.triggers = new CrashPointInjector(this, cluster);
         this.membership = new MembershipNemesis(cluster);
-        this.damage = new Damage(this, cluster, membership);
+        this.dataLoss = new DataLossInjector(this, cluster, membership);
     }
 
     /** Schedules all faults of a plan. */
-    public void carryOut(FaultPlan plan) {
+    public void scheduleFaults(FaultPlan plan) {
         for (Fault fault : plan.faults()) {
-            cluster.scheduler().at(fault.at(), LABEL, () -> {
+            cluster.scheduler().scheduleAt(fault.at(), LABEL, () -> {
                 if (active) {
-                    begin(fault);
+                    injectFault(fault);
                 }
             });
         }
     }
 
     /** Returns how often each kind of fault was injected. */
-    public Map<FaultKind, Long> counts() {
-        return counts;
+    public Map<FaultKind, Long> faultCounts() {
+        return faultCounts;
     }
 
-    void count(FaultKind kind) {
-        counts.merge(kind, 1L, Long::sum);
+    void countFault(FaultKind kind) {
+        faultCounts.merge(kind, 1L, Long::sum);
     }
 
-    private void begin(Fault fault) {
-        count(fault.kind());
+    private void injectFault(Fault fault) {
+        countFault(fault.kind());
         Randomness random = Randomness.of(fault.choice(), "fault");
         cluster.trace().add(0, "fault:", fault);
         switch (fault.kind()) {
-            case NET_DELAY, NET_LOSS, NET_DUPLICATE, NET_OLD_TERM, NET_CAPACITY -> spoilLinks(fault.kind(), random);
-            case NET_CLOG -> link(random).cloggedUntil = cluster.scheduler().now() + fault.duration();
-            case NET_RESET -> cluster.network().reset(random.pick(ids), random.pick(ids));
-            case NET_TYPE_FILTER -> filter(fault, random);
+            case NET_DELAY, NET_LOSS, NET_DUPLICATE, NET_OLD_TERM, NET_CAPACITY -> degradeLinks(fault.kind(), random);
+            case NET_CLOG -> pickLink(random).cloggedUntil = cluster.scheduler().now() + fault.duration();
+            case NET_RESET -> cluster.network().resetConnection(random.pick(ids), random.pick(ids));
+            case NET_TYPE_FILTER -> dropMessageType(fault, random);
             case PART_HALVES, PART_SPLIT, PART_ISOLATE, PART_ASYMMETRIC, PART_BRIDGE, PART_RING ->
-                partition(fault, random);
-            case PROC_TRIGGER -> triggers.arm(random);
-            case PROC_CRASH -> down(target(random), member -> member.crash("planned fault"), fault, random);
+                partitionNetwork(fault, random);
+            case PROC_TRIGGER -> triggers.enable(random);
+            case PROC_CRASH ->
+                killAndRestart(pickTarget(random), member -> member.crash("planned fault"), fault, random);
             case PROC_CRASH_ALL ->
-                ids.forEach(id ->
-                        down(cluster.member(id), member -> member.crash("power loss on all machines"), fault, random));
-            case PROC_EXIT -> down(target(random), member -> member.exit("planned fault"), fault, random);
-            case PROC_STOP -> stop(target(random), fault, random);
-            case PROC_PAUSE, PROC_SLOW -> slow(target(random), fault, random);
+                ids.forEach(id -> killAndRestart(
+                        cluster.member(id), member -> member.crash("power loss on all machines"), fault, random));
+            case PROC_EXIT -> killAndRestart(pickTarget(random), member -> member.exit("planned fault"), fault, random);
+            case PROC_STOP -> stopAndRestart(pickTarget(random), fault, random);
+            case PROC_PAUSE, PROC_SLOW -> pauseOrSlowDown(pickTarget(random), fault, random);
             case DISK_CRASH ->
                 cluster.members()
                         .values()
                         .forEach(member ->
                                 member.diskFaults().crashAtOperation = random.chance(0.5) ? random.unit() * 0.01 : 0);
             case DISK_SLOW, DISK_STUCK, DISK_ERROR, DISK_READ_ERROR, DISK_FULL ->
-                spoilDisk(target(random), fault, random);
-            case DISK_ROT, DISK_MISDIRECT, DISK_WIPE -> damage.inflict(fault, target(random), random);
+                injectDiskFault(pickTarget(random), fault, random);
+            case DISK_ROT, DISK_MISDIRECT, DISK_WIPE -> dataLoss.injectCorruption(fault, pickTarget(random), random);
             case CLOCK_DRIFT -> {} // Clock drift is set when the cluster is created.
-            case CLOCK_STEP -> target(random).clock().stepWall(random.between(-288_000, 288_000));
-            case CLOCK_JUMP -> target(random).clock().jump(random.logUniform(MILLIS, 5_000 * MILLIS));
+            case CLOCK_STEP -> pickTarget(random).clock().shiftWallClock(random.between(-288_000, 288_000));
+            case CLOCK_JUMP -> pickTarget(random).clock().jumpForward(random.logUniform(MILLIS, 5_000 * MILLIS));
             case CONFIG_CHANGE -> {
-                if (!damage.isFresh()) {
-                    membership.change(random);
+                if (!dataLoss.hasRecentLoss()) {
+                    membership.requestRandomChange(random);
                 }
             }
-            case CONFIG_TRANSFER -> transfer(random);
-            case SNAPSHOT -> snapshot(target(random));
-            case LOSS_BIT, LOSS_LOG, LOSS_STATE, LOSS_DISK -> damage.lose(fault, random);
+            case CONFIG_TRANSFER -> transferLeadership(random);
+            case SNAPSHOT -> takeSnapshot(pickTarget(random));
+            case LOSS_BIT, LOSS_LOG, LOSS_STATE, LOSS_DISK -> dataLoss.injectDataLoss(fault, random);
         }
     }
 
-    private void later(long delay, Runnable undo) {
-        cluster.scheduler().after(delay, LABEL, () -> {
+    private void scheduleWhileActive(long delay, Runnable undo) {
+        cluster.scheduler().scheduleAfter(delay, LABEL, () -> {
             if (active) {
                 undo.run();
             }
@@ -131,18 +132,18 @@ public final class Nemesis {
     }
 
     /** Picks the target of a fault. Prefers the leader, where faults have the greatest effect. */
-    private SimMember<?> target(Randomness random) {
+    private SimMember<?> pickTarget(Randomness random) {
         SimMember<?> leader = cluster.leader().orElse(null);
         return leader != null && random.chance(0.5) ? leader : cluster.member(random.pick(ids));
     }
 
     // Network faults
 
-    private LinkFaults link(Randomness random) {
+    private LinkFaults pickLink(Randomness random) {
         return cluster.network().link(random.pick(ids), random.pick(ids));
     }
 
-    private void spoilLinks(FaultKind kind, Randomness random) {
+    private void degradeLinks(FaultKind kind, Randomness random) {
         double strength = random.unit();
         for (Long from : ids) {
             for (Long to : ids) {
@@ -165,30 +166,30 @@ public final class Nemesis {
         }
     }
 
-    private void filter(Fault fault, Randomness random) {
-        LinkFaults link = link(random);
+    private void dropMessageType(Fault fault, Randomness random) {
+        LinkFaults link = pickLink(random);
         link.droppedKind = random.pick(FILTERED);
-        later(fault.duration(), () -> link.droppedKind = null);
+        scheduleWhileActive(fault.duration(), () -> link.droppedKind = null);
     }
 
-    private void partition(Fault fault, Randomness random) {
-        Partitions.Partition partition = draw(fault.kind(), random);
+    private void partitionNetwork(Fault fault, Randomness random) {
+        Partitions.Partition partition = randomPartition(fault.kind(), random);
         partitions.add(partition);
-        later(fault.duration(), () -> partitions.remove(partition));
+        scheduleWhileActive(fault.duration(), () -> partitions.remove(partition));
     }
 
-    private Partitions.Partition draw(FaultKind kind, Randomness random) {
+    private Partitions.Partition randomPartition(FaultKind kind, Randomness random) {
         List<Long> order = new ArrayList<>(ids);
         random.shuffle(order);
-        long lonely = target(random).id();
+        long isolated = pickTarget(random).id();
         int half = 1 + (int) random.below(Math.max(1, ids.size() - 1));
-        boolean deaf = random.chance(0.5);
+        boolean blocksInbound = random.chance(0.5);
         return switch (kind) {
             case PART_SPLIT -> (from, to) -> order.indexOf(from) < half != order.indexOf(to) < half;
             case PART_HALVES ->
                 (from, to) -> order.indexOf(from) < ids.size() / 2 != order.indexOf(to) < ids.size() / 2;
-            case PART_ISOLATE -> (from, to) -> from == lonely || to == lonely;
-            case PART_ASYMMETRIC -> (from, to) -> deaf ? to == lonely : from == lonely;
+            case PART_ISOLATE -> (from, to) -> from == isolated || to == isolated;
+            case PART_ASYMMETRIC -> (from, to) -> blocksInbound ? to == isolated : from == isolated;
             case PART_BRIDGE ->
                 (from, to) -> order.indexOf(from) > 0
                         && order.indexOf(to) > 0
@@ -203,25 +204,25 @@ public final class Nemesis {
 
     // Process and disk faults
 
-    private void down(SimMember<?> member, Consumer<SimMember<?>> how, Fault fault, Randomness random) {
-        how.accept(member);
+    private void killAndRestart(SimMember<?> member, Consumer<SimMember<?>> kill, Fault fault, Randomness random) {
+        kill.accept(member);
         restartLater(member, random.chance(0.3) ? random.below(5 * MILLIS) : fault.duration());
     }
 
     /** Restarts a member after a delay, if it is down then. If fault injection ends first, the restart is skipped. */
     void restartLater(SimMember<?> member, long delay) {
-        later(delay, member::start);
+        scheduleWhileActive(delay, member::start);
     }
 
-    private void stop(SimMember<?> member, Fault fault, Randomness random) {
+    private void stopAndRestart(SimMember<?> member, Fault fault, Randomness random) {
         member.stopGracefully(Duration.ofMillis(random.below(2_000)));
-        later(3_000 * MILLIS + fault.duration(), () -> {
+        scheduleWhileActive(3_000 * MILLIS + fault.duration(), () -> {
             member.exit("it did not stop in time");
             member.start();
         });
     }
 
-    private void slow(SimMember<?> member, Fault fault, Randomness random) {
+    private void pauseOrSlowDown(SimMember<?> member, Fault fault, Randomness random) {
         SimWorkers workers = member.workers();
         if (workers == null) {
             return;
@@ -230,36 +231,36 @@ public final class Nemesis {
             workers.pauseUntil(cluster.scheduler().now() + Math.min(MAX_PAUSE, fault.duration()));
         } else {
             workers.slowDown(2 + 50 * random.unit());
-            later(fault.duration(), () -> workers.slowDown(1));
+            scheduleWhileActive(fault.duration(), () -> workers.slowDown(1));
         }
     }
 
-    private void spoilDisk(SimMember<?> member, Fault fault, Randomness random) {
+    private void injectDiskFault(SimMember<?> member, Fault fault, Randomness random) {
         DiskFaults disk = member.diskFaults();
         switch (fault.kind()) {
             case DISK_SLOW -> {
                 disk.meanExtraLatency = random.logUniform(MILLIS, 500 * MILLIS);
-                later(fault.duration(), () -> disk.meanExtraLatency = 100_000);
+                scheduleWhileActive(fault.duration(), () -> disk.meanExtraLatency = 100_000);
             }
-            case DISK_STUCK -> disk.stickUntil(cluster.scheduler().now() + fault.duration());
+            case DISK_STUCK -> disk.stallUntil(cluster.scheduler().now() + fault.duration());
             case DISK_ERROR -> {
                 disk.failure = random.unit() * 0.2;
-                later(fault.duration(), () -> {
+                scheduleWhileActive(fault.duration(), () -> {
                     disk.failure = 0;
                     restartLater(member, 10 * MILLIS);
                 });
             }
             case DISK_READ_ERROR -> {
                 disk.readFailure = random.unit() * 0.2;
-                later(fault.duration(), () -> {
+                scheduleWhileActive(fault.duration(), () -> {
                     disk.readFailure = 0;
                     restartLater(member, 10 * MILLIS);
                 });
             }
             default -> {
-                member.mayFail("its disk gets full");
+                member.allowFailure("its disk gets full");
                 member.disk().setCapacity(member.disk().usedBytes() + random.below(20_000));
-                later(fault.duration(), () -> {
+                scheduleWhileActive(fault.duration(), () -> {
                     member.disk().setCapacity(Long.MAX_VALUE);
                     restartLater(member, 10 * MILLIS);
                 });
@@ -269,51 +270,51 @@ public final class Nemesis {
 
     // Administrative operations
 
-    private void transfer(Randomness random) {
-        RaftGroup<?> group = target(random).group();
+    private void transferLeadership(Randomness random) {
+        RaftGroup<?> group = pickTarget(random).group();
         if (group != null) {
-            ignored(group.transferLeadership(random.chance(0.5) ? 0 : random.pick(ids)));
+            ignoreResult(group.transferLeadership(random.chance(0.5) ? 0 : random.pick(ids)));
         }
     }
 
-    private static void snapshot(SimMember<?> member) {
+    private static void takeSnapshot(SimMember<?> member) {
         RaftGroup<?> group = member.group();
         if (group != null) {
-            ignored(group.takeSnapshot());
+            ignoreResult(group.takeSnapshot());
         }
     }
 
-    static void ignored(java.util.concurrent.CompletionStage<?> stage) {
+    static void ignoreResult(java.util.concurrent.CompletionStage<?> stage) {
         stage.exceptionally(failure -> null).toCompletableFuture().isDone();
     }
 
     /** Returns whether a requested membership change is still pending. */
-    public boolean isChangingMembers() {
-        return membership.isChanging();
+    public boolean pollMembershipChanges() {
+        return membership.pollPendingChanges();
     }
 
     /** Ends all faults, and restarts the members that are down. */
     public void healAll() {
-        end();
+        endFaults();
         cluster.members().values().forEach(SimMember::start);
     }
 
     /** Ends all faults, without restarting the members that are down. */
-    public void end() {
+    public void endFaults() {
         active = false;
-        triggers.disarm();
+        triggers.disable();
         partitions.clear();
         cluster.network().stopReplays();
         for (Long from : ids) {
             for (Long to : ids) {
                 LinkFaults link = cluster.network().link(from, to);
-                link.heal();
+                link.clearFaults();
                 link.minDelay = 50_000;
                 link.meanExtraDelay = 200_000;
             }
         }
         for (SimMember<?> member : cluster.members().values()) {
-            member.diskFaults().heal();
+            member.diskFaults().clearFaults();
             member.disk().setCapacity(Long.MAX_VALUE);
             SimWorkers workers = member.workers();
             if (workers != null) {

@@ -22,20 +22,20 @@ final class Partitions {
 
     void add(Partition partition) {
         active.add(partition);
-        update();
+        updateBlockedLinks();
     }
 
     void remove(Partition partition) {
         active.remove(partition);
-        update();
+        updateBlockedLinks();
     }
 
     void clear() {
         active.clear();
-        update();
+        updateBlockedLinks();
     }
 
-    private void update() {
+    private void updateBlockedLinks() {
         for (Long from : members) {
             for (Long to : members) {
                 network.link(from, to).blocked = active.stream().anyMatch(partition -> partition.blocks(from, to));

@@ -37,7 +37,7 @@ public enum HistoryModel {
      *
      * @param calls the number of calls in the file
      */
-    public record Judged(int calls, Verdict verdict) {}
+    public record CheckResult(int calls, Verdict verdict) {}
 
     /**
      * Checks a history against this model.
@@ -46,30 +46,31 @@ public enum HistoryModel {
      * @throws IllegalArgumentException with the line number if a line is invalid
      * @throws IOException if the file cannot be read
      */
-    public Judged judge(BufferedReader lines) throws IOException {
+    public CheckResult check(BufferedReader lines) throws IOException {
         return switch (this) {
-            case REGISTER -> linearizable(lines, new JsonMap(false));
-            case MAP -> linearizable(lines, new JsonMap(true));
-            case REVISIONS -> judge(lines, new RevisionStore(), RevisionCheck::check);
-            case TRANSACTIONS -> judge(lines, new Transaction.Lists(), SerialOrder::check);
-            case LOCK -> linearizable(lines, new LockModel());
-            case LEASES -> judge(lines, new Leases(), LeaseRules::check);
-            case SETS -> judge(lines, GrowingSet.NOTATION, GrowingSet::check);
-            case ACCOUNTS -> judge(lines, Accounts.NOTATION, Accounts::check);
-            case FENCES -> judge(lines, FencedWrites.NOTATION, FencedWrites::check);
-            case WATCHES -> judge(lines, WatchedChanges.NOTATION, WatchedChanges::check);
+            case REGISTER -> checkLinearizability(lines, new JsonMapModel(false));
+            case MAP -> checkLinearizability(lines, new JsonMapModel(true));
+            case REVISIONS -> parseAndCheck(lines, new RevisionStoreModel(), RevisionChecker::check);
+            case TRANSACTIONS ->
+                parseAndCheck(lines, new Transaction.ListAppendFormat(), SerializabilityChecker::check);
+            case LOCK -> checkLinearizability(lines, new LockModel());
+            case LEASES -> parseAndCheck(lines, new LeaseFormat(), LeaseChecker::check);
+            case SETS -> parseAndCheck(lines, GrowOnlySetChecker.FORMAT, GrowOnlySetChecker::check);
+            case ACCOUNTS -> parseAndCheck(lines, AccountsChecker.FORMAT, AccountsChecker::check);
+            case FENCES -> parseAndCheck(lines, FencingChecker.FORMAT, FencingChecker::check);
+            case WATCHES -> parseAndCheck(lines, WatchChecker.FORMAT, WatchChecker::check);
         };
     }
 
-    private static <S, I, O, M extends Model<S, I, O> & Notation<I, O>> Judged linearizable(
+    private static <S, I, O, M extends Model<S, I, O> & HistoryFormat<I, O>> CheckResult checkLinearizability(
             BufferedReader lines, M model) throws IOException {
-        return judge(lines, model, new LinearizabilityChecker<>(model)::check);
+        return parseAndCheck(lines, model, new LinearizabilityChecker<>(model)::check);
     }
 
-    private static <I, O> Judged judge(
-            BufferedReader lines, Notation<I, O> notation, Function<List<Operation<I, O>>, Verdict> check)
+    private static <I, O> CheckResult parseAndCheck(
+            BufferedReader lines, HistoryFormat<I, O> format, Function<List<Operation<I, O>>, Verdict> check)
             throws IOException {
-        List<Operation<I, O>> history = HistoryFile.read(lines, notation);
-        return new Judged(history.size(), check.apply(history));
+        List<Operation<I, O>> history = HistoryParser.read(lines, format);
+        return new CheckResult(history.size(), check.apply(history));
     }
 }

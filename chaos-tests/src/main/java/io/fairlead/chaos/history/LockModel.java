@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The token lets a protected resource reject an owner that has lost the lock without knowing it.
  */
 final class LockModel
-        implements Model<LockModel.State, LockModel.Input, LockModel.Answer>,
-                Notation<LockModel.Input, LockModel.Answer> {
+        implements Model<LockModel.State, LockModel.Input, LockModel.Response>,
+                HistoryFormat<LockModel.Input, LockModel.Response> {
     /** The operations of the lock model. */
     enum Function {
         ACQUIRE,
@@ -33,7 +33,7 @@ final class LockModel
      * @param done false if another owner held the lock
      * @param fence the fencing token, or 0 if the response has none
      */
-    record Answer(boolean done, long fence) {
+    record Response(boolean done, long fence) {
         @Override
         public String toString() {
             return (done ? "done" : "not done") + (fence > 0 ? ", fence " + fence : "");
@@ -59,16 +59,16 @@ final class LockModel
     }
 
     @Override
-    public @Nullable State step(State state, Input input, @Nullable Answer answer) {
+    public @Nullable State step(State state, Input input, @Nullable Response response) {
         boolean acquires = input.function() == Function.ACQUIRE;
-        boolean can = acquires ? state.holder().isNull() : state.holder().equals(input.owner());
-        if (answer != null && answer.done() != can) {
+        boolean canSucceed = acquires ? state.holder().isNull() : state.holder().equals(input.owner());
+        if (response != null && response.done() != canSucceed) {
             return null;
         }
-        if (!can) {
+        if (!canSucceed) {
             return state;
         }
-        long fence = answer == null ? 0 : answer.fence();
+        long fence = response == null ? 0 : response.fence();
         if (fence > 0 && fence <= state.fence()) {
             return null;
         }
@@ -81,26 +81,26 @@ final class LockModel
     }
 
     @Override
-    public boolean isReadOnly(Input input, Answer output) {
+    public boolean isReadOnly(Input input, Response output) {
         return !output.done();
     }
 
     @Override
-    public Input input(JsonNode line) {
+    public Input parseRequest(JsonNode line) {
         JsonNode key = line.has("key") ? line.get("key") : NullNode.getInstance();
-        JsonNode owner = line.has("owner") ? line.get("owner") : Notation.required(line, "process");
+        JsonNode owner = line.has("owner") ? line.get("owner") : HistoryFormat.requireField(line, "process");
         if (owner.isNull()) {
             throw new IllegalArgumentException("\"owner\" is null");
         }
-        return new Input(Notation.oneOf(Function.class, line, "f"), key, owner);
+        return new Input(HistoryFormat.requireEnum(Function.class, line, "f"), key, owner);
     }
 
     @Override
-    public Answer output(Input input, JsonNode line) {
-        long fence = line.has("fence") ? Notation.number(line, "fence") : 0;
+    public Response parseResponse(Input input, JsonNode line) {
+        long fence = line.has("fence") ? HistoryFormat.requireLong(line, "fence") : 0;
         if (fence < 0) {
             throw new IllegalArgumentException("\"fence\" is " + fence + ", must be greater than 0");
         }
-        return new Answer(!line.has("done") || Notation.flag(line, "done"), fence);
+        return new Response(!line.has("done") || HistoryFormat.requireBoolean(line, "done"), fence);
     }
 }

@@ -38,22 +38,22 @@ record Transaction(List<Step> steps) {
     }
 
     /** Parses transactions in Elle's list-append format, such as {@code [["append","x",1],["r","x",[1]]]}. */
-    static final class Lists implements Notation<Transaction, Transaction> {
+    static final class ListAppendFormat implements HistoryFormat<Transaction, Transaction> {
         @Override
-        public Transaction input(JsonNode line) {
-            return parse(Notation.required(line, "value"), false);
+        public Transaction parseRequest(JsonNode line) {
+            return parse(HistoryFormat.requireField(line, "value"), false);
         }
 
         @Override
-        public Transaction output(Transaction input, JsonNode line) {
-            Transaction output = parse(Notation.required(line, "value"), true);
+        public Transaction parseResponse(Transaction input, JsonNode line) {
+            Transaction output = parse(HistoryFormat.requireField(line, "value"), true);
             boolean same = output.steps().size() == input.steps().size();
             for (int i = 0; same && i < output.steps().size(); i++) {
-                Step asked = input.steps().get(i);
+                Step requested = input.steps().get(i);
                 Step done = output.steps().get(i);
-                same = asked.kind() == done.kind()
-                        && asked.key().equals(done.key())
-                        && (asked.kind() == Kind.READ || asked.values().equals(done.values()));
+                same = requested.kind() == done.kind()
+                        && requested.key().equals(done.key())
+                        && (requested.kind() == Kind.READ || requested.values().equals(done.values()));
             }
             if (!same) {
                 throw new IllegalArgumentException("the response does not match the request: " + input);
@@ -61,13 +61,13 @@ record Transaction(List<Step> steps) {
             return output;
         }
 
-        private static Transaction parse(JsonNode steps, boolean answered) {
+        private static Transaction parse(JsonNode steps, boolean isResponse) {
             List<Step> parsed = new ArrayList<>();
             for (JsonNode step : steps) {
                 if (!step.isArray() || step.size() != 3) {
                     throw new IllegalArgumentException("a step must be [function, key, value], not " + step);
                 }
-                parsed.add(parseStep(step, answered));
+                parsed.add(parseStep(step, isResponse));
             }
             if (parsed.isEmpty()) {
                 throw new IllegalArgumentException("\"value\" is not a list of steps: " + steps);
@@ -75,7 +75,7 @@ record Transaction(List<Step> steps) {
             return new Transaction(parsed);
         }
 
-        private static Step parseStep(JsonNode step, boolean answered) {
+        private static Step parseStep(JsonNode step, boolean isResponse) {
             JsonNode value = step.get(2);
             String function = step.get(0).asText();
             if (function.equals("append")) {
@@ -84,11 +84,11 @@ record Transaction(List<Step> steps) {
             if (!function.equals("r")) {
                 throw new IllegalArgumentException("a step must be \"append\" or \"r\", not " + step.get(0));
             }
-            if (answered && !value.isArray() && !value.isNull()) {
+            if (isResponse && !value.isArray() && !value.isNull()) {
                 throw new IllegalArgumentException("the result of a read is not a list: " + step);
             }
             List<JsonNode> read = new ArrayList<>();
-            if (answered) {
+            if (isResponse) {
                 value.forEach(read::add);
             }
             return new Step(Kind.READ, step.get(1), read);

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class AbstractMember {
     long currentTerm;
     long votedFor;
-    boolean leads;
+    boolean isLeader;
     EntryId lastLog = EntryId.ZERO;
     long commitIndex;
     Configuration configuration = Configuration.empty();
     boolean started;
 
     /** The highest term in any message sent to this server. */
-    long latestTermHeard;
+    long highestMessageTerm;
 
     /** The snapshots that leaders have offered to this server. */
     final Set<EntryId> snapshots = new HashSet<>();
@@ -40,30 +40,30 @@ final class AbstractMember {
     final TreeMap<Long, Set<Long>> votesGranted = new TreeMap<>();
 
     /** For each term, a summary of the messages that its leader sent to this server. */
-    final TreeMap<Long, FromLeader> fromLeaders = new TreeMap<>();
+    final TreeMap<Long, LeaderMessages> fromLeaders = new TreeMap<>();
 
     /** For each term, the indexes that each follower acknowledged to this server. */
-    private final TreeMap<Long, PerMember<Acknowledged>> acknowledged = new TreeMap<>();
+    private final TreeMap<Long, MemberMap<AckedIndexes>> acknowledged = new TreeMap<>();
 
     private long lastAcknowledgedTerm;
-    private @Nullable PerMember<Acknowledged> lastAcknowledged;
+    private @Nullable MemberMap<AckedIndexes> lastAcknowledged;
 
     /**
      * The highest index that a follower has acknowledged, and the highest that counts toward a quorum. Acknowledgments
      * of a follower that may have lost its vote do not count.
      */
-    private static final class Acknowledged {
+    private static final class AckedIndexes {
         private long index;
         private long counted;
     }
 
     private long lastTerm;
-    private @Nullable FromLeader lastFromLeader;
+    private @Nullable LeaderMessages lastFromLeader;
 
-    FromLeader fromLeader(long term) {
-        FromLeader last = lastFromLeader;
+    LeaderMessages leaderMessages(long term) {
+        LeaderMessages last = lastFromLeader;
         if (last == null || term != lastTerm) {
-            last = fromLeaders.computeIfAbsent(term, t -> new FromLeader());
+            last = fromLeaders.computeIfAbsent(term, t -> new LeaderMessages());
             lastFromLeader = last;
             lastTerm = term;
         }
@@ -78,18 +78,18 @@ final class AbstractMember {
         return votesGranted.computeIfAbsent(term, t -> new TreeSet<>());
     }
 
-    private Acknowledged acknowledged(long term, long by) {
-        PerMember<Acknowledged> last = lastAcknowledged;
+    private AckedIndexes ackedIndexes(long term, long follower) {
+        MemberMap<AckedIndexes> last = lastAcknowledged;
         if (last == null || term != lastAcknowledgedTerm) {
-            last = acknowledged.computeIfAbsent(term, t -> new PerMember<>(Acknowledged::new));
+            last = acknowledged.computeIfAbsent(term, t -> new MemberMap<>(AckedIndexes::new));
             lastAcknowledged = last;
             lastAcknowledgedTerm = term;
         }
-        return last.of(by);
+        return last.getOrCreate(follower);
     }
 
-    void acknowledged(long term, long by, long index, boolean counts) {
-        Acknowledged known = acknowledged(term, by);
+    void recordAcknowledgment(long term, long follower, long index, boolean counts) {
+        AckedIndexes known = ackedIndexes(term, follower);
         known.index = Math.max(known.index, index);
         if (counts) {
             known.counted = Math.max(known.counted, index);
@@ -97,22 +97,22 @@ final class AbstractMember {
     }
 
     /** Returns the highest index that a follower acknowledged in a term while it counted toward a quorum; 0 if none. */
-    long countedIndex(long term, long of) {
-        return acknowledged(term, of).counted;
+    long quorumMatchIndex(long term, long follower) {
+        return ackedIndexes(term, follower).counted;
     }
 
     /** Returns the highest index that a follower acknowledged in a term; 0 if none. */
-    long matchIndex(long term, long of) {
-        return acknowledged(term, of).index;
+    long matchIndex(long term, long follower) {
+        return ackedIndexes(term, follower).index;
     }
 
     /** Returns whether the leader of any term from the current one to {@code newTerm} sent the entry to this server. */
     boolean wasSent(long index, long entryTerm, long newTerm) {
-        FromLeader last = lastFromLeader;
+        LeaderMessages last = lastFromLeader;
         if (last != null && lastTerm >= currentTerm && lastTerm <= newTerm && last.termAt(index) == entryTerm) {
             return true; // Fast path: the most recent leader sent the entry.
         }
-        for (FromLeader sent : heeded(newTerm)) {
+        for (LeaderMessages sent : acceptableMessages(newTerm)) {
             if (sent.termAt(index) == entryTerm) {
                 return true;
             }
@@ -125,18 +125,20 @@ final class AbstractMember {
      * to commit {@code index}.
      */
     boolean mayCommit(long index, long newTerm) {
-        FromLeader last = lastFromLeader;
-        boolean asLast = last != null && lastTerm >= currentTerm && lastTerm <= newTerm && index <= last.commitIndex;
-        return asLast || index <= mayCommit(newTerm); // The slow scan of all leaders is rarely needed.
+        LeaderMessages last = lastFromLeader;
+        boolean allowedByLastLeader =
+                last != null && lastTerm >= currentTerm && lastTerm <= newTerm && index <= last.commitIndex;
+        return allowedByLastLeader
+                || index <= maxAllowedCommit(newTerm); // The slow scan of all leaders is rarely needed.
     }
 
     /**
      * Returns the highest commit index that a snapshot, or the leader of any term from the current one to
      * {@code newTerm}, allows for this server.
      */
-    long mayCommit(long newTerm) {
+    long maxAllowedCommit(long newTerm) {
         long allowed = latestSnapshot;
-        for (FromLeader sent : heeded(newTerm)) {
+        for (LeaderMessages sent : acceptableMessages(newTerm)) {
             allowed = Math.max(allowed, sent.commitIndex);
         }
         return allowed;
@@ -146,12 +148,12 @@ final class AbstractMember {
      * Returns the leader messages that this server may have accepted while moving to {@code newTerm}. Only a message's
      * term matters, not its age: a server that lost its disk is back in term 0, and accepts duplicates of old messages.
      */
-    private Collection<FromLeader> heeded(long newTerm) {
+    private Collection<LeaderMessages> acceptableMessages(long newTerm) {
         return fromLeaders.subMap(currentTerm, true, newTerm, true).values();
     }
 
     /** A summary of all AppendEntries requests and heartbeats that the leader of one term sent to one server. */
-    static final class FromLeader {
+    static final class LeaderMessages {
         private long first;
         private long[] terms = new long[16];
 
@@ -163,24 +165,24 @@ final class AbstractMember {
 
         /** Returns the term of the entry that the leader sent for an index; 0 if it sent none. */
         long termAt(long index) {
-            return covers(index) ? terms[(int) (index - first)] : 0;
+            return containsIndex(index) ? terms[(int) (index - first)] : 0;
         }
 
-        private boolean covers(long index) {
+        private boolean containsIndex(long index) {
             return index >= first && index < first + terms.length;
         }
 
-        void entry(EntryId id) {
+        void recordEntry(EntryId id) {
             if (first == 0) {
                 first = id.index();
             }
-            if (!covers(id.index())) {
-                makeRoomFor(id.index());
+            if (!containsIndex(id.index())) {
+                growToInclude(id.index());
             }
             terms[(int) (id.index() - first)] = id.term();
         }
 
-        private void makeRoomFor(long index) {
+        private void growToInclude(long index) {
             long newFirst = index < first ? Math.max(1, index - terms.length) : first;
             long end = Math.max(first, index) + 2L * terms.length;
             long[] more = new long[(int) (end - newFirst)];

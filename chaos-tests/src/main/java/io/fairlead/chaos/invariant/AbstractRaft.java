@@ -1,7 +1,7 @@
 package io.fairlead.chaos.invariant;
 
 import io.fairlead.raft.core.RaftServer;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Configuration;
@@ -36,9 +36,9 @@ import java.util.stream.Collectors;
  * harm results, such as a commit with too few acknowledgments whose entry is never lost.
  */
 final class AbstractRaft extends Invariant
-        implements Invariant.SeesStarts, Invariant.SeesSteps, Invariant.SeesMessages {
+        implements Invariant.StartObserver, Invariant.StepObserver, Invariant.MessageObserver {
     private final ClusterLog logs;
-    private final PerMember<AbstractMember> members = new PerMember<>(AbstractMember::new);
+    private final MemberMap<AbstractMember> members = new MemberMap<>(AbstractMember::new);
     private final Map<Long, Long> leaders = new HashMap<>();
     private long lastLeader;
     private long lastTerm;
@@ -49,7 +49,7 @@ final class AbstractRaft extends Invariant
     }
 
     private AbstractMember member(long id) {
-        return members.of(id);
+        return members.getOrCreate(id);
     }
 
     // Checks of state transitions
@@ -65,20 +65,20 @@ final class AbstractRaft extends Invariant
         if (server == null) {
             return;
         }
-        HardState durable = view.durable().hardState();
+        HardState durable = view.durableState().hardState();
         require(
                 server.term() == durable.term() && server.votedFor() == durable.votedFor(),
                 view,
                 () -> "Restart: term and vote differ from those on disk, " + durable);
-        require(!server.leads(), view, () -> "Restart: the member restarted as leader");
-        take(member, server);
+        require(!server.isLeader(), view, () -> "Restart: the member restarted as leader");
+        copyState(member, server);
         member.started = true;
     }
 
-    private static void take(AbstractMember member, RaftServer server) {
+    private static void copyState(AbstractMember member, RaftServer server) {
         member.currentTerm = server.term();
         member.votedFor = server.votedFor();
-        member.leads = server.leads();
+        member.isLeader = server.isLeader();
         long last = server.lastIndex();
         if (member.lastLog.index() != last || member.lastLog.term() != server.termAt(last)) {
             member.lastLog = server.entryId(last);
@@ -95,15 +95,15 @@ final class AbstractRaft extends Invariant
             return;
         }
         checkTermAndVote(view, before, server);
-        boolean leads = server.leads();
-        if (leads && !(before.leads && before.currentTerm == server.term())) {
+        boolean leads = server.isLeader();
+        if (leads && !(before.isLeader && before.currentTerm == server.term())) {
             checkBecomeLeader(view, before, server);
         }
         checkLog(view, before, server, leads);
         if (server.commitIndex() > before.commitIndex) {
             checkCommit(view, before, server, leads);
         }
-        take(before, server);
+        copyState(before, server);
     }
 
     /**
@@ -115,13 +115,13 @@ final class AbstractRaft extends Invariant
         if (term == before.currentTerm && vote == before.votedFor) {
             return;
         }
-        long heard = Math.max(before.currentTerm, before.latestTermHeard);
+        long highestKnownTerm = Math.max(before.currentTerm, before.highestMessageTerm);
         boolean timeout = vote == view.id() && term > before.currentTerm;
         require(
-                term >= before.currentTerm && term <= (timeout ? heard + 1 : heard),
+                term >= before.currentTerm && term <= (timeout ? highestKnownTerm + 1 : highestKnownTerm),
                 view,
                 () -> "UpdateTerm, Timeout: from term " + before.currentTerm + " to " + term + ", highest known term "
-                        + heard);
+                        + highestKnownTerm);
         if (vote == 0 || timeout) {
             return;
         }
@@ -153,16 +153,16 @@ final class AbstractRaft extends Invariant
      */
     private void checkBecomeLeader(MemberView view, AbstractMember before, RaftServer server) {
         long term = server.term();
-        claim(view.id(), term, view);
+        recordLeader(view.id(), term, view);
         require(
-                hasVotes(view, before, server, term),
+                hasVoteQuorum(view, before, server, term),
                 view,
                 () -> "BecomeLeader: votes of " + before.votesGranted(term) + " and, on disk, "
-                        + view.durable().hardState() + " are not a quorum of " + server.configuration());
+                        + view.durableState().hardState() + " are not a quorum of " + server.configuration());
     }
 
-    private static boolean hasVotes(MemberView view, AbstractMember before, RaftServer server, long term) {
-        HardState durable = view.durable().hardState();
+    private static boolean hasVoteQuorum(MemberView view, AbstractMember before, RaftServer server, long term) {
+        HardState durable = view.durableState().hardState();
         LongPredicate granted = id -> id == view.id()
                 ? durable.term() == term && durable.votedFor() == id
                 : before.votesGranted(term).contains(id);
@@ -173,15 +173,15 @@ final class AbstractRaft extends Invariant
      * Returns whether the server can have won {@code term} and stepped down again within one step, as after a long
      * process pause. If so, records it as that term's leader.
      */
-    private boolean ledMeanwhile(MemberView view, AbstractMember before, RaftServer server, long term) {
-        boolean led = term >= before.currentTerm && term < server.term() && hasVotes(view, before, server, term);
+    private boolean recordIfLedWithinStep(MemberView view, AbstractMember before, RaftServer server, long term) {
+        boolean led = term >= before.currentTerm && term < server.term() && hasVoteQuorum(view, before, server, term);
         if (led) {
-            claim(view.id(), term, view);
+            recordLeader(view.id(), term, view);
         }
         return led;
     }
 
-    private void claim(long leader, long term, MemberView view) {
+    private void recordLeader(long leader, long term, MemberView view) {
         if (leader == lastLeader && term == lastTerm) {
             return; // Fast path: the leader and term are unchanged.
         }
@@ -196,7 +196,7 @@ final class AbstractRaft extends Invariant
      * InstallSnapshot on a follower.
      */
     private void checkLog(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
-        long kept = logs.keptIndex(view.id());
+        long kept = logs.lastUnchangedIndex(view.id());
         long last = server.lastIndex();
         if (kept < before.lastLog.index()) {
             EntryId base = server.entryId(server.firstIndex() - 1);
@@ -207,9 +207,11 @@ final class AbstractRaft extends Invariant
         }
         for (long index = Math.max(kept + 1, server.firstIndex()); index <= last; index++) {
             long term = server.termAt(index);
-            boolean own = (leads && term == server.term()) || (before.leads && term == before.currentTerm);
-            if (!own && !before.wasSent(index, term, server.term()) && !ledMeanwhile(view, before, server, term)) {
-                throw notAllowed(
+            boolean own = (leads && term == server.term()) || (before.isLeader && term == before.currentTerm);
+            if (!own
+                    && !before.wasSent(index, term, server.term())
+                    && !recordIfLedWithinStep(view, before, server, term)) {
+                throw illegalStep(
                         view, "HandleAppendEntries: no leader sent entry " + term + ":" + index + " to this server");
             }
         }
@@ -221,21 +223,21 @@ final class AbstractRaft extends Invariant
      */
     private void checkCommit(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
         long commit = server.commitIndex();
-        if ((leads && mayAdvance(view, before, server, server.term()))
+        if ((leads && mayAdvanceCommit(view, before, server, server.term()))
                 || before.mayCommit(commit, server.term())
-                || (before.leads && mayAdvance(view, before, server, before.currentTerm))) {
+                || (before.isLeader && mayAdvanceCommit(view, before, server, before.currentTerm))) {
             return;
         }
-        throw notAllowed(
+        throw illegalStep(
                 view,
                 "AdvanceCommitIndex: " + server.entryId(commit) + " is not acknowledged by a quorum of "
-                        + server.configuration() + ", " + acknowledgements(before, server) + "; leaders allowed "
-                        + before.mayCommit(server.term()));
+                        + server.configuration() + ", " + describeAcknowledgments(before, server) + "; leaders allowed "
+                        + before.maxAllowedCommit(server.term()));
     }
 
-    private static String acknowledgements(AbstractMember leader, RaftServer server) {
+    private static String describeAcknowledgments(AbstractMember leader, RaftServer server) {
         return server.configuration().members().stream()
-                .map(member -> member.id() + ": " + leader.countedIndex(server.term(), member.id()))
+                .map(member -> member.id() + ": " + leader.quorumMatchIndex(server.term(), member.id()))
                 .collect(Collectors.joining(", ", "but by ", ""));
     }
 
@@ -244,50 +246,55 @@ final class AbstractRaft extends Invariant
      * majorities until it is committed. In the step that commits it, the leader may commit further entries with the new
      * voters alone.
      */
-    private static boolean mayAdvance(MemberView view, AbstractMember before, RaftServer server, long term) {
+    private static boolean mayAdvanceCommit(MemberView view, AbstractMember before, RaftServer server, long term) {
         EntryId id = server.entryId(server.commitIndex());
-        LongPredicate has = member ->
-                member == view.id() ? view.durable().holds(id) : before.countedIndex(term, member) >= id.index();
+        LongPredicate hasEntry = member -> member == view.id()
+                ? view.durableState().containsEntry(id)
+                : before.quorumMatchIndex(term, member) >= id.index();
         return id.term() == term
-                && (isQuorum(before.configuration, has)
-                        || (leavesJoint(view, before, server, term) && isQuorum(server.configuration(), has))
-                        || (leftJointUntilDeposed(view, before, server, term)
-                                && isMajority(before.configuration.voters(), has)));
+                && (isQuorum(before.configuration, hasEntry)
+                        || (mayUseNewConfiguration(view, before, server, term)
+                                && isQuorum(server.configuration(), hasEntry))
+                        || (leftJointConfigurationBeforeStepDown(view, before, server, term)
+                                && isMajority(before.configuration.voters(), hasEntry)));
     }
 
     /**
      * In one step, a leader can commit the joint configuration, leave it, and lose the entry that leaves it to the next
      * leader's. The step then ends in the joint configuration, although the new voters alone counted in between.
      */
-    private static boolean leftJointUntilDeposed(MemberView view, AbstractMember before, RaftServer server, long term) {
+    private static boolean leftJointConfigurationBeforeStepDown(
+            MemberView view, AbstractMember before, RaftServer server, long term) {
         EntryId joint = server.configurationId();
-        LongPredicate has = member ->
-                member == view.id() ? view.durable().holds(joint) : before.countedIndex(term, member) >= joint.index();
+        LongPredicate hasEntry = member -> member == view.id()
+                ? view.durableState().containsEntry(joint)
+                : before.quorumMatchIndex(term, member) >= joint.index();
         return server.term() > term
                 && before.configuration.isJoint()
                 && server.configuration().equals(before.configuration)
-                && isQuorum(before.configuration, has);
+                && isQuorum(before.configuration, hasEntry);
     }
 
-    private static boolean leavesJoint(MemberView view, AbstractMember before, RaftServer server, long term) {
+    private static boolean mayUseNewConfiguration(
+            MemberView view, AbstractMember before, RaftServer server, long term) {
         if (!before.configuration.isJoint()) {
             return true;
         }
         ConfigurationAt joint = server.configurationAt(server.configurationId().index() - 1);
-        LongPredicate has = member -> member == view.id()
-                ? view.durable().holds(joint.id())
+        LongPredicate hasEntry = member -> member == view.id()
+                ? view.durableState().containsEntry(joint.id())
                 : before.matchIndex(term, member) >= joint.id().index();
-        return joint.configuration().equals(before.configuration) && isQuorum(before.configuration, has);
+        return joint.configuration().equals(before.configuration) && isQuorum(before.configuration, hasEntry);
     }
 
-    private static boolean isQuorum(Configuration configuration, LongPredicate says) {
-        return isMajority(configuration.voters(), says) && isMajority(configuration.outgoingVoters(), says);
+    private static boolean isQuorum(Configuration configuration, LongPredicate agrees) {
+        return isMajority(configuration.voters(), agrees) && isMajority(configuration.outgoingVoters(), agrees);
     }
 
-    private static boolean isMajority(SortedSet<Long> voters, LongPredicate says) {
+    private static boolean isMajority(SortedSet<Long> voters, LongPredicate agrees) {
         int count = 0;
         for (Long voter : voters) {
-            count += says.test(voter) ? 1 : 0;
+            count += agrees.test(voter) ? 1 : 0;
         }
         return voters.isEmpty() || count > voters.size() / 2;
     }
@@ -298,28 +305,28 @@ final class AbstractRaft extends Invariant
     public void onSend(MemberView from, RaftMessage message) {
         AbstractMember to = member(message.to());
         if (message instanceof AppendEntries m) {
-            appendEntries(from, m, to);
+            onAppendEntries(from, m, to);
         } else if (message instanceof AppendEntriesReply m) {
-            appendEntriesReply(from, m, to);
+            onAppendEntriesReply(from, m, to);
         } else if (message instanceof Heartbeat m) {
-            heard(to, m.term());
-            claim(m.from(), m.term(), from);
+            recordMessageTerm(to, m.term());
+            recordLeader(m.from(), m.term(), from);
             long match = member(m.from()).matchIndex(m.term(), m.to());
             require(
                     m.commitIndex() <= match,
                     from,
                     () -> "Heartbeat: commits " + m.commitIndex() + ", but the follower acknowledged only " + match);
-            allow(to.fromLeader(m.term()), m.commitIndex());
+            allowCommitUpTo(to.leaderMessages(m.term()), m.commitIndex());
         } else if (message instanceof HeartbeatReply m) {
-            heard(to, m.term());
+            recordMessageTerm(to, m.term());
         } else if (message instanceof InstallSnapshot m) {
-            heard(to, m.term());
-            claim(m.from(), m.term(), from);
+            recordMessageTerm(to, m.term());
+            recordLeader(m.from(), m.term(), from);
             to.snapshots.add(m.snapshot().lastIncluded());
             to.latestSnapshot =
                     Math.max(to.latestSnapshot, m.snapshot().lastIncluded().index());
         } else if (message instanceof InstallSnapshotReply m) {
-            heard(to, m.term());
+            recordMessageTerm(to, m.term());
         } else {
             onElectionMessage(message, to);
         }
@@ -327,48 +334,48 @@ final class AbstractRaft extends Invariant
 
     private static void onElectionMessage(RaftMessage message, AbstractMember to) {
         if (message instanceof RequestVote m) {
-            heard(to, m.term());
+            recordMessageTerm(to, m.term());
             to.voteRequests(m.term()).put(m.from(), m.last());
         } else if (message instanceof RequestVoteReply m) {
-            heard(to, m.term());
+            recordMessageTerm(to, m.term());
             if (m.granted()) {
                 to.votesGranted(m.term()).add(m.from());
             }
         } else if (message instanceof RequestPreVoteReply m && !m.granted()) {
-            heard(to, m.term());
+            recordMessageTerm(to, m.term());
         } else if (message instanceof TimeoutNow m) {
-            heard(to, m.term());
+            recordMessageTerm(to, m.term());
         } else if (message instanceof RollCallReply m) {
-            heard(to, m.term());
+            recordMessageTerm(to, m.term());
         }
     }
 
-    private static void heard(AbstractMember to, long term) {
-        to.latestTermHeard = Math.max(to.latestTermHeard, term);
+    private static void recordMessageTerm(AbstractMember to, long term) {
+        to.highestMessageTerm = Math.max(to.highestMessageTerm, term);
     }
 
-    private static void allow(AbstractMember.FromLeader sent, long commit) {
+    private static void allowCommitUpTo(AbstractMember.LeaderMessages sent, long commit) {
         sent.commitIndex = Math.max(sent.commitIndex, commit);
     }
 
-    private void appendEntries(MemberView from, AppendEntries request, AbstractMember to) {
-        heard(to, request.term());
-        claim(request.from(), request.term(), from);
-        AbstractMember.FromLeader sent = to.fromLeader(request.term());
+    private void onAppendEntries(MemberView from, AppendEntries request, AbstractMember to) {
+        recordMessageTerm(to, request.term());
+        recordLeader(request.from(), request.term(), from);
+        AbstractMember.LeaderMessages sent = to.leaderMessages(request.term());
         for (Entry entry : request.entries()) {
-            sent.entry(entry.id());
+            sent.recordEntry(entry.id());
         }
         long lastNew = request.prev().index() + request.entries().size();
         sent.matchIndex = Math.max(sent.matchIndex, lastNew);
-        allow(sent, Math.min(request.leaderCommit(), lastNew));
+        allowCommitUpTo(sent, Math.min(request.leaderCommit(), lastNew));
     }
 
     /**
      * Checks that a successful AppendEntries response acknowledges only entries that the leader sent, that are
      * committed, or that a snapshot contains.
      */
-    private void appendEntriesReply(MemberView from, AppendEntriesReply reply, AbstractMember leader) {
-        heard(leader, reply.term());
+    private void onAppendEntriesReply(MemberView from, AppendEntriesReply reply, AbstractMember leader) {
+        recordMessageTerm(leader, reply.term());
         if (!reply.success()) {
             return;
         }
@@ -376,22 +383,22 @@ final class AbstractRaft extends Invariant
         RaftServer server = from.server();
         long known = Math.max(follower.latestSnapshot, server == null ? 0 : server.commitIndex());
         require(
-                reply.index() <= Math.max(known, follower.fromLeader(reply.term()).matchIndex),
+                reply.index() <= Math.max(known, follower.leaderMessages(reply.term()).matchIndex),
                 from,
                 () -> "HandleAppendEntries: acknowledges " + reply.index() + ", but the leader sent only up to "
-                        + follower.fromLeader(reply.term()).matchIndex + ", committed " + known);
-        leader.acknowledged(
+                        + follower.leaderMessages(reply.term()).matchIndex + ", committed " + known);
+        leader.recordAcknowledgment(
                 reply.term(), reply.from(), reply.index(), reply.standing().counts());
     }
 
     /** Throws a violation unless the condition holds. The message is built lazily, because violations are rare. */
     private void require(boolean holds, MemberView view, Supplier<String> action) {
         if (!holds) {
-            throw notAllowed(view, action.get());
+            throw illegalStep(view, action.get());
         }
     }
 
-    private SafetyViolation notAllowed(MemberView view, String action) {
+    private SafetyViolation illegalStep(MemberView view, String action) {
         return violation("member " + view.id() + " took a step that no action allows; " + action);
     }
 }

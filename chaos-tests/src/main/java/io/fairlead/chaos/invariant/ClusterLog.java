@@ -12,8 +12,8 @@ import java.util.TreeMap;
  */
 public final class ClusterLog {
     /** A copy of one member's current log, reduced to terms and prefix hashes. */
-    static final class Mirror {
-        int life = -1;
+    static final class LogMirror {
+        int processRun = -1;
         long base;
         long first;
         long[] terms = new long[64];
@@ -23,7 +23,7 @@ public final class ClusterLog {
         long kept;
         long checked;
 
-        long last() {
+        long lastIndex() {
             return base + count - 1;
         }
 
@@ -35,33 +35,33 @@ public final class ClusterLog {
             return hashes[(int) (index - base)];
         }
 
-        boolean covers(long index) {
-            return index >= base && index <= last();
+        boolean containsIndex(long index) {
+            return index >= base && index <= lastIndex();
         }
     }
 
-    private final PerMember<Mirror> mirrors = new PerMember<>(Mirror::new);
-    private final PerEntry prefixHashes = new PerEntry();
+    private final MemberMap<LogMirror> mirrors = new MemberMap<>(LogMirror::new);
+    private final EntryIdMap prefixHashes = new EntryIdMap();
     private final TreeMap<Long, Long> committedByTerm = new TreeMap<>();
     private long[] committedHashes;
     private long[] committedTerms;
-    private long committed;
+    private long commitIndex;
 
     /** Creates the record for a cluster whose log starts after {@code beforeFirst}. */
     public ClusterLog(EntryId beforeFirst) {
         prefixHashes.putIfAbsent(beforeFirst.term(), beforeFirst.index(), 0);
-        committed = beforeFirst.index();
-        committedHashes = new long[(int) committed + 1024];
-        committedTerms = new long[(int) committed + 1024];
-        committedTerms[(int) committed] = beforeFirst.term();
+        commitIndex = beforeFirst.index();
+        committedHashes = new long[(int) commitIndex + 1024];
+        committedTerms = new long[(int) commitIndex + 1024];
+        committedTerms[(int) commitIndex] = beforeFirst.term();
     }
 
     /** Returns the highest commit index that any member has reached. */
-    public long committed() {
-        return committed;
+    public long commitIndex() {
+        return commitIndex;
     }
 
-    /** Returns the ID of the committed entry at an index, which must not exceed {@link #committed()}. */
+    /** Returns the ID of the committed entry at an index, which must not exceed {@link #commitIndex()}. */
     public EntryId committedAt(long index) {
         return new EntryId(committedTerms[(int) index], index);
     }
@@ -72,13 +72,13 @@ public final class ClusterLog {
         return lower == null ? 0 : lower.getValue();
     }
 
-    Mirror mirror(long member) {
-        return mirrors.of(member);
+    LogMirror logMirrorOf(long member) {
+        return mirrors.getOrCreate(member);
     }
 
     /** Returns the index up to which a member's last step left its log unchanged. */
-    long keptIndex(long member) {
-        return mirror(member).kept;
+    long lastUnchangedIndex(long member) {
+        return logMirrorOf(member).kept;
     }
 
     private static long hash(long prefix, long term) {
@@ -88,31 +88,31 @@ public final class ClusterLog {
 
     /** Updates the copy of a member's log. Throws if the Log Matching property is violated (§5.3). */
     void update(MemberView member, RaftServer server) {
-        Mirror mirror = mirror(member.id());
+        LogMirror mirror = logMirrorOf(member.id());
         mirror.shrunk = false;
-        boolean begun = mirror.life != member.life();
-        if (begun) {
-            mirror.life = member.life();
-            restart(mirror, server);
+        boolean restarted = mirror.processRun != member.processRun();
+        if (restarted) {
+            mirror.processRun = member.processRun();
+            resetMirror(mirror, server);
         }
         long last = server.lastIndex();
         long first = server.firstIndex() - 1;
-        long had = mirror.last();
-        if (first > had || (first > mirror.first && replaced(mirror, server, first))) {
-            restart(mirror, server);
+        long previousLast = mirror.lastIndex();
+        if (first > previousLast || (first > mirror.first && isReplacedBySnapshot(mirror, server, first))) {
+            resetMirror(mirror, server);
         }
         mirror.first = first;
-        long same = Math.min(last, mirror.last());
+        long same = Math.min(last, mirror.lastIndex());
         while (same > Math.max(mirror.base, first) && server.termAt(same) != mirror.termAt(same)) {
             same--;
         }
-        mirror.kept = begun ? last : same;
-        if (same < had) {
+        mirror.kept = restarted ? last : same;
+        if (same < previousLast) {
             mirror.shrunk = true;
             mirror.count = (int) (same - mirror.base + 1);
         }
-        checkNext(mirror, server, member);
-        for (long index = mirror.last() + 1; index <= last; index++) {
+        recheckNextEntry(mirror, server, member);
+        for (long index = mirror.lastIndex() + 1; index <= last; index++) {
             append(mirror, server.termAt(index), member);
         }
     }
@@ -121,16 +121,16 @@ public final class ClusterLog {
      * Returns whether a snapshot has replaced the log, because the snapshot's last entry conflicts with the log's entry
      * at that index.
      */
-    private static boolean replaced(Mirror mirror, RaftServer server, long first) {
-        return mirror.covers(first) && server.termAt(first) != mirror.termAt(first);
+    private static boolean isReplacedBySnapshot(LogMirror mirror, RaftServer server, long first) {
+        return mirror.containsIndex(first) && server.termAt(first) != mirror.termAt(first);
     }
 
-    private void restart(Mirror mirror, RaftServer server) {
+    private void resetMirror(LogMirror mirror, RaftServer server) {
         mirror.base = server.firstIndex() - 1;
         mirror.first = mirror.base;
         EntryId before = server.entryId(mirror.base);
         long hash = prefixHashes.get(before.term(), before.index());
-        if (hash == PerEntry.NONE) {
+        if (hash == EntryIdMap.NONE) {
             throw new SafetyViolation(
                     "I3", "log matching", "a log starts after " + before + ", which no member ever had");
         }
@@ -140,9 +140,9 @@ public final class ClusterLog {
     }
 
     /** Checks that an existing entry still has its term. Each call checks one entry, cycling through the log. */
-    private static void checkNext(Mirror mirror, RaftServer server, MemberView member) {
+    private static void recheckNextEntry(LogMirror mirror, RaftServer server, MemberView member) {
         long index = mirror.checked + 1;
-        if (!mirror.covers(index) || index < mirror.first) {
+        if (!mirror.containsIndex(index) || index < mirror.first) {
             index = Math.max(mirror.base, mirror.first);
         }
         mirror.checked = index;
@@ -155,7 +155,7 @@ public final class ClusterLog {
         }
     }
 
-    private void append(Mirror mirror, long term, MemberView member) {
+    private void append(LogMirror mirror, long term, MemberView member) {
         if (mirror.count == mirror.terms.length) {
             mirror.terms = Arrays.copyOf(mirror.terms, mirror.count * 2);
             mirror.hashes = Arrays.copyOf(mirror.hashes, mirror.count * 2);
@@ -164,24 +164,24 @@ public final class ClusterLog {
         mirror.terms[mirror.count] = term;
         mirror.hashes[mirror.count] = hash;
         mirror.count++;
-        long known = prefixHashes.putIfAbsent(term, mirror.last(), hash);
-        if (known != PerEntry.NONE && known != hash) {
+        long known = prefixHashes.putIfAbsent(term, mirror.lastIndex(), hash);
+        if (known != EntryIdMap.NONE && known != hash) {
             throw new SafetyViolation(
                     "I3",
                     "log matching",
-                    "member " + member.id() + " has " + new EntryId(term, mirror.last())
+                    "member " + member.id() + " has " + new EntryId(term, mirror.lastIndex())
                             + " after a different prefix than other members");
         }
     }
 
     /** Records a member's commit index. Throws if two members have committed different entries (§5.4.3). */
-    void commit(MemberView member, RaftServer server) {
+    void recordCommitIndex(MemberView member, RaftServer server) {
         long commit = server.commitIndex();
-        Mirror mirror = mirror(member.id());
-        if (!mirror.covers(commit)) {
+        LogMirror mirror = logMirrorOf(member.id());
+        if (!mirror.containsIndex(commit)) {
             return;
         }
-        if (commit <= committed) {
+        if (commit <= commitIndex) {
             if (mirror.hashAt(commit) != committedHashes[(int) commit]) {
                 throw new SafetyViolation(
                         "I9",
@@ -195,26 +195,26 @@ public final class ClusterLog {
             committedHashes = Arrays.copyOf(committedHashes, committedHashes.length * 2);
             committedTerms = Arrays.copyOf(committedTerms, committedTerms.length * 2);
         }
-        if (mirror.covers(committed) && mirror.hashAt(committed) != committedHashes[(int) committed]) {
+        if (mirror.containsIndex(commitIndex) && mirror.hashAt(commitIndex) != committedHashes[(int) commitIndex]) {
             throw new SafetyViolation(
                     "I9",
                     "committed prefixes agree",
                     "member " + member.id() + " committed up to " + server.entryId(commit) + " without the committed "
-                            + committedAt(committed));
+                            + committedAt(commitIndex));
         }
-        for (long index = committed + 1; index <= commit; index++) {
+        for (long index = commitIndex + 1; index <= commit; index++) {
             committedHashes[(int) index] = mirror.hashAt(index);
             committedTerms[(int) index] = mirror.termAt(index);
         }
-        committed = commit;
+        commitIndex = commit;
         committedByTerm.merge(server.term(), commit, Math::max);
     }
 
     /** Returns whether a member's log contains all committed entries up to {@code index}. */
-    boolean agreesUpTo(MemberView member, long index) {
-        Mirror mirror = mirror(member.id());
+    boolean hasCommittedPrefix(MemberView member, long index) {
+        LogMirror mirror = logMirrorOf(member.id());
         return index == 0
                 || index < mirror.base
-                || (index <= mirror.last() && mirror.hashAt(index) == committedHashes[(int) index]);
+                || (index <= mirror.lastIndex() && mirror.hashAt(index) == committedHashes[(int) index]);
     }
 }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * neither votes nor campaigns, even across restarts, so it cannot help elect a leader that lacks the entry (ADR 0008).
  * After the repair it has the entry again.
  */
-final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps, Invariant.SeesMessages {
+final class CommittedIsDurable extends Invariant implements Invariant.StepObserver, Invariant.MessageObserver {
     private final ClusterLog logs;
     private final Map<Long, ? extends MemberView> members;
-    private final PerMember<LastStep> lastSteps = new PerMember<>(LastStep::new);
+    private final MemberMap<LastStep> lastSteps = new MemberMap<>(LastStep::new);
     private long checked;
 
     private static final class LastStep {
@@ -43,11 +43,11 @@ final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps,
             return;
         }
         Configuration after = server.configuration();
-        LastStep last = lastSteps.of(member.id());
+        LastStep last = lastSteps.getOrCreate(member.id());
         Configuration before = last.configuration;
         last.configuration = after;
-        if (logs.committed() > checked) {
-            checked = logs.committed();
+        if (logs.commitIndex() > checked) {
+            checked = logs.commitIndex();
             check(logs.committedAt(checked), before == null ? after : before, after);
         }
     }
@@ -59,11 +59,11 @@ final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps,
     @Override
     public void onSend(MemberView from, RaftMessage message) {
         RaftServer server = from.server();
-        if (server != null && server.leads() && server.commitIndex() > checked) {
+        if (server != null && server.isLeader() && server.commitIndex() > checked) {
             checked = server.commitIndex();
             check(
                     server.entryId(checked),
-                    requireNonNullElse(lastSteps.of(from.id()).configuration, server.configuration()),
+                    requireNonNullElse(lastSteps.getOrCreate(from.id()).configuration, server.configuration()),
                     server.configuration());
         }
     }
@@ -83,16 +83,16 @@ final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps,
         int holders = 0;
         for (Long voter : voters) {
             MemberView member = members.get(voter);
-            if (member != null && (member.durable().holds(id) || hadBeforeItsRepair(member, id))) {
+            if (member != null && (member.durableState().containsEntry(id) || hadEntryBeforeDataLoss(member, id))) {
                 holders++;
             }
         }
         return voters.isEmpty() || holders >= voters.size() / 2 + 1;
     }
 
-    private static boolean hadBeforeItsRepair(MemberView member, EntryId id) {
+    private static boolean hadEntryBeforeDataLoss(MemberView member, EntryId id) {
         RaftServer server = member.server();
-        return (server == null || server.standing() != Standing.WHOLE)
-                && member.durable().heldOnce(id);
+        return (server == null || server.repairState() != Standing.WHOLE)
+                && member.durableState().containedBeforeDataLoss(id);
     }
 }

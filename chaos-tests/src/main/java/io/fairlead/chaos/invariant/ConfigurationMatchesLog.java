@@ -10,7 +10,7 @@ import java.util.List;
  * A member uses the newest configuration of its log (§6), also after truncation, compaction, a snapshot or a restart.
  * Members in repair mode are exempt.
  */
-public final class ConfigurationMatchesLog extends Invariant implements Invariant.SeesSteps {
+public final class ConfigurationMatchesLog extends Invariant implements Invariant.StepObserver {
     private final ClusterLog logs;
 
     /** The configuration entries that any member has used. */
@@ -25,7 +25,7 @@ public final class ConfigurationMatchesLog extends Invariant implements Invarian
     @Override
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        if (server == null || server.standing() != Standing.WHOLE) {
+        if (server == null || server.repairState() != Standing.WHOLE) {
             return;
         }
         EntryId inUse = server.configurationId();
@@ -42,7 +42,7 @@ public final class ConfigurationMatchesLog extends Invariant implements Invarian
         for (int i = 0; i < entries.size(); i++) {
             EntryId entry = entries.get(i);
             if (entry.index() > inUse.index()
-                    && entry.index() <= Math.min(commit, logs.committed())
+                    && entry.index() <= Math.min(commit, logs.commitIndex())
                     && logs.committedAt(entry.index()).equals(entry)) {
                 throw violation(
                         "member " + member.id() + " has committed configuration " + entry + ", but uses " + inUse);

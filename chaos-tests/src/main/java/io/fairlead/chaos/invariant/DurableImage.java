@@ -18,7 +18,7 @@ public final class DurableImage {
     private long[] terms = new long[64];
     private int count;
     private EntryId snapshot = EntryId.ZERO;
-    private @Nullable DurableImage former;
+    private @Nullable DurableImage beforeDataLoss;
 
     /** Applies a log write that has been synced. */
     public void write(LogStore.Write write) {
@@ -53,12 +53,12 @@ public final class DurableImage {
     }
 
     /** Replaces this image with the log that a member recovered at startup. */
-    public void recovered(LogStore.Recovered found) {
+    public void loadRecovered(LogStore.Recovered found) {
         hardState = found.hardState();
-        restart(found.beforeFirst(), found.last(), found.terms());
+        resetLog(found.beforeFirst(), found.last(), found.terms());
     }
 
-    private void restart(EntryId before, EntryId last, List<EntryId> firstOfTerms) {
+    private void resetLog(EntryId before, EntryId last, List<EntryId> firstOfTerms) {
         beforeFirst = before;
         count = 0;
         int next = 0;
@@ -78,14 +78,14 @@ public final class DurableImage {
             return;
         }
         long term = termAt(index);
-        int gone = (int) (index - beforeFirst.index());
-        System.arraycopy(terms, gone, terms, 0, count - gone);
-        count -= gone;
+        int removed = (int) (index - beforeFirst.index());
+        System.arraycopy(terms, removed, terms, 0, count - removed);
+        count -= removed;
         beforeFirst = new EntryId(term, index);
     }
 
     /** Records a durable snapshot, which covers all entries up to {@code lastIncluded}. */
-    public void snapshot(EntryId lastIncluded) {
+    public void recordSnapshot(EntryId lastIncluded) {
         if (lastIncluded.index() > snapshot.index()) {
             snapshot = lastIncluded;
         }
@@ -122,28 +122,29 @@ public final class DurableImage {
     }
 
     /** Returns whether an entry is in the log, has been compacted, or is covered by a snapshot. */
-    public boolean holds(EntryId id) {
+    public boolean containsEntry(EntryId id) {
         return id.index() <= snapshot.index() || id.index() < beforeFirst.index() || termAt(id.index()) == id.term();
     }
 
     /** Returns whether an entry was on disk before a data loss, so that the member may have acknowledged it. */
-    public boolean heldOnce(EntryId id) {
-        return former != null && (former.holds(id) || former.heldOnce(id));
+    public boolean containedBeforeDataLoss(EntryId id) {
+        return beforeDataLoss != null
+                && (beforeDataLoss.containsEntry(id) || beforeDataLoss.containedBeforeDataLoss(id));
     }
 
     /**
-     * Returns an empty image for use after a data loss. It remembers this image for {@link #heldOnce}, because leaders
+     * Returns an empty image for use after a data loss. It remembers this image for {@link #containedBeforeDataLoss}, because leaders
      * may still count earlier acknowledgments.
      */
-    public DurableImage lost() {
+    public DurableImage afterDataLoss() {
         DurableImage left = new DurableImage();
-        left.former = this;
+        left.beforeDataLoss = this;
         return left;
     }
 
     /** Carries the record of earlier data losses over from the image of the previous process run. */
-    public void foundBehind(DurableImage before) {
-        former = before.former;
+    public void inheritLossHistory(DurableImage before) {
+        beforeDataLoss = before.beforeDataLoss;
     }
 
     /** Returns an independent copy of this image. */
@@ -154,7 +155,7 @@ public final class DurableImage {
         copy.terms = Arrays.copyOf(terms, Math.max(64, count));
         copy.count = count;
         copy.snapshot = snapshot;
-        copy.former = former;
+        copy.beforeDataLoss = beforeDataLoss;
         return copy;
     }
 

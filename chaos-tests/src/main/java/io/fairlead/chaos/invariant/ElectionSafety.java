@@ -8,8 +8,8 @@ import java.util.Map;
  * Checks that at most one leader is elected per term (§5.2), and that a leader does not continue its term after a
  * restart.
  */
-final class ElectionSafety extends Invariant implements Invariant.SeesSteps {
-    private record Leader(long member, int life) {}
+final class ElectionSafety extends Invariant implements Invariant.StepObserver {
+    private record Leader(long member, int processRun) {}
 
     private final Map<Long, Leader> leaders = new HashMap<>();
 
@@ -23,13 +23,13 @@ final class ElectionSafety extends Invariant implements Invariant.SeesSteps {
     @Override
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        if (server == null || !server.leads()) {
+        if (server == null || !server.isLeader()) {
             return;
         }
-        if (server.term() == lastTerm && member.id() == last.member && member.life() == last.life) {
+        if (server.term() == lastTerm && member.id() == last.member && member.processRun() == last.processRun) {
             return; // Fast path: the leader and term are unchanged.
         }
-        Leader leader = new Leader(member.id(), member.life());
+        Leader leader = new Leader(member.id(), member.processRun());
         Leader other = leaders.putIfAbsent(server.term(), leader);
         if (other != null && !other.equals(leader)) {
             throw violation("term " + server.term() + " is led by " + other + " and " + leader);

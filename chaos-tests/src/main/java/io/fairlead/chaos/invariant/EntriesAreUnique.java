@@ -5,8 +5,8 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.RaftMessage;
 
 /** Checks that entries with the same index and term have the same, uncorrupted bytes on all members (§5.3). */
-final class EntriesAreUnique extends Invariant implements Invariant.SeesMessages {
-    private final PerEntry checksums = new PerEntry();
+final class EntriesAreUnique extends Invariant implements Invariant.MessageObserver {
+    private final EntryIdMap checksums = new EntryIdMap();
 
     EntriesAreUnique() {
         super("I3b", "index and term identify one entry");
@@ -23,10 +23,10 @@ final class EntriesAreUnique extends Invariant implements Invariant.SeesMessages
 
     private void check(MemberView member, Entry entry) {
         long known = checksums.putIfAbsent(entry.term(), entry.index(), entry.crc32c());
-        if (known == PerEntry.NONE && !entry.isIntact()) {
+        if (known == EntryIdMap.NONE && !entry.isIntact()) {
             throw violation("member " + member.id() + " has a corrupt " + entry);
         }
-        if (known != PerEntry.NONE && known != entry.crc32c()) {
+        if (known != EntryIdMap.NONE && known != entry.crc32c()) {
             throw violation("member " + member.id() + " has different content in " + entry + " than was seen before");
         }
     }

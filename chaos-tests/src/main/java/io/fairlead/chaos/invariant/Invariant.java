@@ -13,31 +13,31 @@ public abstract class Invariant {
     private final String name;
 
     /** Observes the starts and restarts of members. */
-    public interface SeesStarts {
+    public interface StartObserver {
         /** Called when a member has started and recovered its state. */
         void onStarted(MemberView member);
     }
 
     /** Observes a member's state after its steps. */
-    public interface SeesSteps {
+    public interface StepObserver {
         /** Called after a running member has taken a step. */
         void afterStep(MemberView member);
     }
 
     /** Observes the messages that members send. */
-    public interface SeesMessages {
+    public interface MessageObserver {
         /** Called when a member passes a message to the network. */
         void onSend(MemberView from, RaftMessage message);
     }
 
     /** Observes the commands that state machines apply. */
-    public interface SeesCommands {
+    public interface CommandObserver {
         /** Called before a member's state machine applies a command. */
         void onApplied(MemberView member, Command command);
     }
 
     /** Observes new snapshots. */
-    public interface SeesSnapshots {
+    public interface SnapshotObserver {
         /** Called when a member has taken or received a snapshot. */
         void onSnapshot(MemberView member, SnapshotMeta snapshot);
     }
@@ -59,7 +59,7 @@ public abstract class Invariant {
     }
 
     /** Creates the error that reports a violation of this invariant. */
-    protected final SafetyViolation violation(String what) {
-        return new SafetyViolation(id, name, what);
+    protected final SafetyViolation violation(String description) {
+        return new SafetyViolation(id, name, description);
     }
 }

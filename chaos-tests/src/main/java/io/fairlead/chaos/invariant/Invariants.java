@@ -24,21 +24,21 @@ public final class Invariants {
     private final StateMachineSafety stateMachineSafety;
     private final CommittedIsDurable committedIsDurable;
     private final NoUnpersistedPromise noUnpersistedPromise;
-    private final Monotonic monotonic;
+    private final MonotonicState monotonic;
     private final MembershipSafety membershipSafety;
     private final SnapshotSafety snapshotSafety;
-    private final QuietIsComplete quietIsComplete;
+    private final QuiescenceSafety quiescenceSafety;
     private final AbstractRaft abstractRaft;
-    private final List<Invariant.SeesStarts> starts = new ArrayList<>();
-    private final List<Invariant.SeesSteps> steps = new ArrayList<>();
-    private final List<Invariant.SeesMessages> messages = new ArrayList<>();
-    private final List<Invariant.SeesCommands> commands = new ArrayList<>();
-    private final List<Invariant.SeesSnapshots> snapshots = new ArrayList<>();
-    private final PerMember<Picture> pictures = new PerMember<>(Picture::new);
+    private final List<Invariant.StartObserver> starts = new ArrayList<>();
+    private final List<Invariant.StepObserver> steps = new ArrayList<>();
+    private final List<Invariant.MessageObserver> messages = new ArrayList<>();
+    private final List<Invariant.CommandObserver> commands = new ArrayList<>();
+    private final List<Invariant.SnapshotObserver> snapshots = new ArrayList<>();
+    private final MemberMap<StateChangeDetector> changeDetectors = new MemberMap<>(StateChangeDetector::new);
     private long unchanged;
-    private long checks;
+    private long checkCount;
 
-    private static final int LOOKED_AT_ANYWAY = 64;
+    private static final int FORCED_CHECK_INTERVAL = 64;
     private static final int STEP_CHECKS = 10;
     private static final int MESSAGE_CHECKS = 4;
 
@@ -62,34 +62,34 @@ public final class Invariants {
         stateMachineSafety = new StateMachineSafety(logs);
         committedIsDurable = new CommittedIsDurable(logs, members);
         noUnpersistedPromise = new NoUnpersistedPromise(members);
-        monotonic = new Monotonic();
+        monotonic = new MonotonicState();
         membershipSafety = new MembershipSafety(logs, forcedIndex);
         snapshotSafety = new SnapshotSafety(logs);
-        quietIsComplete = new QuietIsComplete(members);
+        quiescenceSafety = new QuiescenceSafety(members);
         abstractRaft = new AbstractRaft(logs);
     }
 
     /** Registers an additional invariant. */
     public void add(Invariant invariant) {
-        if (invariant instanceof Invariant.SeesStarts sees) {
-            starts.add(sees);
+        if (invariant instanceof Invariant.StartObserver observer) {
+            starts.add(observer);
         }
-        if (invariant instanceof Invariant.SeesSteps sees) {
-            steps.add(sees);
+        if (invariant instanceof Invariant.StepObserver observer) {
+            steps.add(observer);
         }
-        if (invariant instanceof Invariant.SeesMessages sees) {
-            messages.add(sees);
+        if (invariant instanceof Invariant.MessageObserver observer) {
+            messages.add(observer);
         }
-        if (invariant instanceof Invariant.SeesCommands sees) {
-            commands.add(sees);
+        if (invariant instanceof Invariant.CommandObserver observer) {
+            commands.add(observer);
         }
-        if (invariant instanceof Invariant.SeesSnapshots sees) {
-            snapshots.add(sees);
+        if (invariant instanceof Invariant.SnapshotObserver observer) {
+            snapshots.add(observer);
         }
     }
 
     /** Registers an observer of new snapshots. It does not have to be an invariant. */
-    public void onEverySnapshot(Invariant.SeesSnapshots observer) {
+    public void addSnapshotObserver(Invariant.SnapshotObserver observer) {
         snapshots.add(observer);
     }
 
@@ -99,8 +99,8 @@ public final class Invariants {
     }
 
     /** Returns the number of invariant checks so far. */
-    public long checks() {
-        return checks;
+    public long checkCount() {
+        return checkCount;
     }
 
     /** Checks the invariants after a member has started. */
@@ -117,33 +117,34 @@ public final class Invariants {
      */
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        if (server == null || !isChanged(member, server)) {
+        if (server == null || !detectChange(member, server)) {
             return;
         }
-        checks += STEP_CHECKS + steps.size();
+        checkCount += STEP_CHECKS + steps.size();
         logs.update(member, server);
-        logs.commit(member, server);
+        logs.recordCommitIndex(member, server);
         electionSafety.afterStep(member);
         leaderAppendOnly.afterStep(member);
         leaderCompleteness.afterStep(member);
         committedIsDurable.afterStep(member);
         monotonic.afterStep(member);
         membershipSafety.afterStep(member);
-        quietIsComplete.afterStep(member);
+        quiescenceSafety.afterStep(member);
         abstractRaft.afterStep(member);
         for (int i = 0; i < steps.size(); i++) {
             steps.get(i).afterStep(member);
         }
     }
 
-    private boolean isChanged(MemberView member, RaftServer server) {
-        checks++;
-        return pictures.of(member.id()).take(member, server) || ++unchanged % LOOKED_AT_ANYWAY == 0;
+    private boolean detectChange(MemberView member, RaftServer server) {
+        checkCount++;
+        return changeDetectors.getOrCreate(member.id()).updateIfChanged(member, server)
+                || ++unchanged % FORCED_CHECK_INTERVAL == 0;
     }
 
     /** Checks the invariants for a message that a member sends. */
     public void onSend(MemberView from, RaftMessage message) {
-        checks += MESSAGE_CHECKS + messages.size();
+        checkCount += MESSAGE_CHECKS + messages.size();
         entriesAreUnique.onSend(from, message);
         noUnpersistedPromise.onSend(from, message);
         abstractRaft.onSend(from, message);
@@ -155,7 +156,7 @@ public final class Invariants {
 
     /** Checks the invariants for a command that a member applies. */
     public void onApplied(MemberView member, Command command) {
-        checks += 1 + commands.size();
+        checkCount += 1 + commands.size();
         stateMachineSafety.onApplied(member, command);
         for (int i = 0; i < commands.size(); i++) {
             commands.get(i).onApplied(member, command);
@@ -164,7 +165,7 @@ public final class Invariants {
 
     /** Checks the invariants for a snapshot that a member has taken or received. */
     public void onSnapshot(MemberView member, SnapshotMeta snapshot) {
-        checks += 1 + snapshots.size();
+        checkCount += 1 + snapshots.size();
         snapshotSafety.onSnapshot(member, snapshot);
         for (int i = 0; i < snapshots.size(); i++) {
             snapshots.get(i).onSnapshot(member, snapshot);

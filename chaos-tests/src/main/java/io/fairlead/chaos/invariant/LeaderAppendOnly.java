@@ -3,12 +3,12 @@ package io.fairlead.chaos.invariant;
 import io.fairlead.raft.core.RaftServer;
 
 /** A leader never overwrites or deletes entries in its log while it leads (§5.3). */
-final class LeaderAppendOnly extends Invariant implements Invariant.SeesStarts, Invariant.SeesSteps {
+final class LeaderAppendOnly extends Invariant implements Invariant.StartObserver, Invariant.StepObserver {
     private final ClusterLog logs;
-    private final PerMember<Led> led = new PerMember<>(Led::new);
+    private final MemberMap<LeaderTerm> leaderTerms = new MemberMap<>(LeaderTerm::new);
 
     /** The term in which a member was leader after its last step; 0 if it was not a leader. */
-    private static final class Led {
+    private static final class LeaderTerm {
         long term;
     }
 
@@ -19,20 +19,20 @@ final class LeaderAppendOnly extends Invariant implements Invariant.SeesStarts, 
 
     @Override
     public void onStarted(MemberView member) {
-        led.of(member.id()).term = 0;
+        leaderTerms.getOrCreate(member.id()).term = 0;
     }
 
     @Override
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        if (server == null || !server.leads()) {
-            led.of(member.id()).term = 0;
+        if (server == null || !server.isLeader()) {
+            leaderTerms.getOrCreate(member.id()).term = 0;
             return;
         }
-        Led before = led.of(member.id());
+        LeaderTerm before = leaderTerms.getOrCreate(member.id());
         boolean ledBefore = before.term == server.term();
         before.term = server.term();
-        if (ledBefore && logs.mirror(member.id()).shrunk) {
+        if (ledBefore && logs.logMirrorOf(member.id()).shrunk) {
             throw violation("member " + member.id() + " removed entries while it led term " + server.term());
         }
     }

@@ -3,11 +3,11 @@ package io.fairlead.chaos.invariant;
 import io.fairlead.raft.core.RaftServer;
 
 /** Checks that a newly elected leader has every entry that was committed in earlier terms (§5.4). */
-final class LeaderCompleteness extends Invariant implements Invariant.SeesSteps {
+final class LeaderCompleteness extends Invariant implements Invariant.StepObserver {
     private final ClusterLog logs;
-    private final PerMember<Checked> checked = new PerMember<>(Checked::new);
+    private final MemberMap<CheckedTerm> checked = new MemberMap<>(CheckedTerm::new);
 
-    private static final class Checked {
+    private static final class CheckedTerm {
         long term;
     }
 
@@ -19,16 +19,16 @@ final class LeaderCompleteness extends Invariant implements Invariant.SeesSteps 
     @Override
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        if (server == null || !server.leads()) {
+        if (server == null || !server.isLeader()) {
             return;
         }
-        Checked before = checked.of(member.id());
+        CheckedTerm before = checked.getOrCreate(member.id());
         if (before.term == server.term()) {
             return;
         }
         before.term = server.term();
         long committed = logs.committedBefore(server.term());
-        if (!logs.agreesUpTo(member, committed)) {
+        if (!logs.hasCommittedPrefix(member, committed)) {
             throw violation("member " + member.id() + " leads term " + server.term() + " without the committed "
                     + logs.committedAt(committed) + "; its log ends at " + server.entryId(server.lastIndex()));
         }

@@ -9,11 +9,11 @@ public interface MemberView {
     long id();
 
     /** Returns the number of the member's current process run. It starts at 1 and increases with each restart. */
-    int life();
+    int processRun();
 
     /** Returns the member's consensus core, or null while the member is down. */
     @Nullable RaftServer server();
 
     /** Returns the state that is certain to survive if the member crashes now. */
-    DurableImage durable();
+    DurableImage durableState();
 }

@@ -1,7 +1,7 @@
 package io.fairlead.chaos.invariant;
 
 import io.fairlead.raft.core.RaftServer;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import java.util.HashMap;
@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * Checks membership changes: at most one configuration is uncommitted, the quorums of successive configurations
  * overlap, and a leader appends a configuration only after it has committed an entry of its term (§6, dissertation §4).
  */
-final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
+final class MembershipSafety extends Invariant implements Invariant.StepObserver {
     private final ClusterLog logs;
-    private final PerMember<Seen> lastSeen = new PerMember<>(Seen::new);
+    private final MemberMap<LastConfiguration> lastSeen = new MemberMap<>(LastConfiguration::new);
     private final Map<EntryId, Configuration> known = new HashMap<>();
 
     private final long forcedIndex;
 
-    private static final class Seen {
-        @Nullable EntryId inForce;
+    private static final class LastConfiguration {
+        @Nullable EntryId active;
     }
 
     /**
@@ -44,34 +44,35 @@ final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
         if (server == null) {
             return;
         }
-        EntryId inForce = server.configurationId();
-        Seen seen = lastSeen.of(member.id());
-        if (inForce.equals(seen.inForce)) {
+        EntryId active = server.configurationId();
+        LastConfiguration seen = lastSeen.getOrCreate(member.id());
+        if (active.equals(seen.active)) {
             return;
         }
-        seen.inForce = inForce;
+        seen.active = active;
         Configuration configuration = server.configuration();
-        Configuration first = known.putIfAbsent(inForce, configuration);
-        if (first != null && !first.equals(configuration) && inForce.index() != 0) {
-            throw violation("configuration " + inForce + " is " + configuration + " on member " + member.id() + ", was "
+        Configuration first = known.putIfAbsent(active, configuration);
+        if (first != null && !first.equals(configuration) && active.index() != 0) {
+            throw violation("configuration " + active + " is " + configuration + " on member " + member.id() + ", was "
                     + first);
         }
-        if (first == null && inForce.index() > Math.max(server.firstIndex(), forcedIndex)) {
-            checkStep(member, server, inForce, configuration);
+        if (first == null && active.index() > Math.max(server.firstIndex(), forcedIndex)) {
+            checkConfigurationChange(member, server, active, configuration);
         }
     }
 
-    private void checkStep(MemberView member, RaftServer server, EntryId id, Configuration configuration) {
+    private void checkConfigurationChange(
+            MemberView member, RaftServer server, EntryId id, Configuration configuration) {
         ConfigurationAt before = server.configurationAt(id.index() - 1);
-        if (before.id().index() > logs.committed()) {
+        if (before.id().index() > logs.commitIndex()) {
             throw violation(
                     "member " + member.id() + " has " + id + " after the uncommitted configuration " + before.id());
         }
-        if (!overlap(before.configuration(), configuration)) {
+        if (!quorumsOverlap(before.configuration(), configuration)) {
             throw violation("quorums of " + before.configuration() + " and " + configuration + " may be disjoint");
         }
         boolean appendedHere = server.role().equals("LEADER") && id.term() == server.term();
-        if (appendedHere && !server.isReady()) {
+        if (appendedHere && !server.isLeaderReady()) {
             throw violation("member " + member.id() + " appended " + id + " before an entry of its term was committed");
         }
     }
@@ -80,8 +81,8 @@ final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
      * Returns whether the quorums of two configurations always overlap. Two majorities always do if their sizes add up
      * to more than the size of the union of both voter sets.
      */
-    private static boolean overlap(Configuration one, Configuration other) {
-        for (SortedSet<Long> a : List.of(one.voters(), one.outgoingVoters())) {
+    private static boolean quorumsOverlap(Configuration first, Configuration other) {
+        for (SortedSet<Long> a : List.of(first.voters(), first.outgoingVoters())) {
             for (SortedSet<Long> b : List.of(other.voters(), other.outgoingVoters())) {
                 SortedSet<Long> union = new TreeSet<>(a);
                 union.addAll(b);
@@ -91,6 +92,6 @@ final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
                 }
             }
         }
-        return one.voters().isEmpty();
+        return first.voters().isEmpty();
     }
 }

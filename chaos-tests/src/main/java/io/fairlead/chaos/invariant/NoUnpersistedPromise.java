@@ -18,7 +18,7 @@ import java.util.Map;
  * Checks that terms, votes and acknowledged entries are on disk before a message reports them. The log must also record
  * the position of an installed snapshot, so that the loss of the snapshot can be detected.
  */
-final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMessages {
+final class NoUnpersistedPromise extends Invariant implements Invariant.MessageObserver {
     private final Map<Long, ? extends MemberView> members;
 
     NoUnpersistedPromise(Map<Long, ? extends MemberView> members) {
@@ -28,7 +28,7 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMess
 
     @Override
     public void onSend(MemberView from, RaftMessage message) {
-        HardState durable = from.durable().hardState();
+        HardState durable = from.durableState().hardState();
         if (message instanceof RequestVoteReply reply) {
             checkTerm(message, reply.term(), durable);
             if (reply.granted()) {
@@ -83,14 +83,14 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMess
     }
 
     private void checkAcknowledged(MemberView from, AppendEntriesReply reply) {
-        DurableImage disk = from.durable();
+        DurableImage disk = from.durableState();
         if (reply.index() > disk.lastIndex()) {
             throw violation(
                     "member " + from.id() + " acknowledges up to " + reply.index() + ", but its disk has " + disk);
         }
         MemberView leader = members.get(reply.to());
         RaftServer server = leader == null ? null : leader.server();
-        boolean leads = server != null && server.leads() && server.term() == reply.term();
+        boolean leads = server != null && server.isLeader() && server.term() == reply.term();
         if (!leads || server == null || reply.index() <= disk.beforeFirst().index()) {
             return;
         }

@@ -5,7 +5,7 @@ import io.fairlead.raft.core.RaftServer;
 /**
  * Only a voter campaigns or leads, or a former voter whose removal is not known to be committed (dissertation §4.2.2).
  */
-public final class OnlyVotersLead extends Invariant implements Invariant.SeesSteps {
+public final class OnlyVotersLead extends Invariant implements Invariant.StepObserver {
     /** Creates the invariant for one group. */
     public OnlyVotersLead() {
         super("I22", "only voters campaign or lead");
@@ -16,7 +16,7 @@ public final class OnlyVotersLead extends Invariant implements Invariant.SeesSte
         RaftServer server = member.server();
         if (server == null
                 || server.configuration().isVoter(member.id())
-                || !(server.leads() || server.role().endsWith("CANDIDATE"))) {
+                || !(server.isLeader() || server.role().endsWith("CANDIDATE"))) {
             return;
         }
         long index = server.configurationId().index();

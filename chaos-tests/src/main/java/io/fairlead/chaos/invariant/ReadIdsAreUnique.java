@@ -9,8 +9,8 @@ import java.util.Set;
  * A member never requests two read indexes with the same ID, even across restarts. A reply has only this ID, so a
  * delayed one would otherwise answer a later read.
  */
-public final class ReadIdsAreUnique extends Invariant implements Invariant.SeesMessages {
-    private final PerMember<Set<Long>> used = new PerMember<>(HashSet::new);
+public final class ReadIdsAreUnique extends Invariant implements Invariant.MessageObserver {
+    private final MemberMap<Set<Long>> used = new MemberMap<>(HashSet::new);
 
     /** Creates the invariant for one group. */
     public ReadIdsAreUnique() {
@@ -19,7 +19,8 @@ public final class ReadIdsAreUnique extends Invariant implements Invariant.SeesM
 
     @Override
     public void onSend(MemberView from, RaftMessage message) {
-        if (message instanceof ReadIndexRequest request && !used.of(from.id()).add(request.requestId())) {
+        if (message instanceof ReadIndexRequest request
+                && !used.getOrCreate(from.id()).add(request.requestId())) {
             throw violation("member " + from.id() + " uses the ID " + request.requestId() + " again");
         }
     }

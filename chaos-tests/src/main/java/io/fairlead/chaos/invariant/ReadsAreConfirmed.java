@@ -16,12 +16,12 @@ import java.util.Set;
  * Without a lease, a leader answers a ReadIndex request only when a quorum has responded to it after the request was
  * sent (dissertation §6.4). This finds an early answer even if no other leader exists.
  */
-public final class ReadsAreConfirmed extends Invariant implements Invariant.SeesMessages {
+public final class ReadsAreConfirmed extends Invariant implements Invariant.MessageObserver {
     /** The time at which each member sent each ReadIndex request, by request ID. Time is a count of sent messages. */
-    private final PerMember<Map<Long, Long>> requests = new PerMember<>(HashMap::new);
+    private final MemberMap<Map<Long, Long>> requests = new MemberMap<>(HashMap::new);
 
     /** When each leader last got a response from each follower. */
-    private final PerMember<PerMember<long[]>> responses = new PerMember<>(() -> new PerMember<>(() -> new long[1]));
+    private final MemberMap<MemberMap<long[]>> responses = new MemberMap<>(() -> new MemberMap<>(() -> new long[1]));
 
     private long time;
 
@@ -34,9 +34,9 @@ public final class ReadsAreConfirmed extends Invariant implements Invariant.Sees
     public void onSend(MemberView from, RaftMessage message) {
         time++;
         if (message instanceof HeartbeatReply || message instanceof AppendEntriesReply) {
-            responses.of(message.to()).of(from.id())[0] = time;
+            responses.getOrCreate(message.to()).getOrCreate(from.id())[0] = time;
         } else if (message instanceof ReadIndexRequest request) {
-            requests.of(from.id()).put(request.requestId(), time);
+            requests.getOrCreate(from.id()).put(request.requestId(), time);
         } else if (message instanceof ReadIndexReply reply && reply.refusal() == Refusal.NONE) {
             check(from, reply);
         }
@@ -44,28 +44,30 @@ public final class ReadsAreConfirmed extends Invariant implements Invariant.Sees
 
     private void check(MemberView leader, ReadIndexReply reply) {
         RaftServer server = leader.server();
-        Long requestedAt = requests.of(reply.to()).remove(reply.requestId());
-        if (server == null || !server.leads() || requestedAt == null) {
+        Long requestedAt = requests.getOrCreate(reply.to()).remove(reply.requestId());
+        if (server == null || !server.isLeader() || requestedAt == null) {
             return;
         }
         // The configuration may have changed in the step that sent the response.
         Configuration previous =
                 server.configurationAt(server.configurationId().index() - 1).configuration();
-        if (!allows(server.configuration(), leader.id(), requestedAt) && !allows(previous, leader.id(), requestedAt)) {
+        if (!isReadConfirmed(server.configuration(), leader.id(), requestedAt)
+                && !isReadConfirmed(previous, leader.id(), requestedAt)) {
             throw violation("member " + leader.id() + " sends " + reply + " without a new response from a quorum");
         }
     }
 
-    private boolean allows(Configuration configuration, long leader, long requestedAt) {
+    private boolean isReadConfirmed(Configuration configuration, long leader, long requestedAt) {
         return configuration.leaderLease()
                 || (!configuration.voters().isEmpty()
-                        && hasResponded(configuration.voters(), leader, requestedAt)
-                        && hasResponded(configuration.outgoingVoters(), leader, requestedAt));
+                        && hasMajorityResponded(configuration.voters(), leader, requestedAt)
+                        && hasMajorityResponded(configuration.outgoingVoters(), leader, requestedAt));
     }
 
-    private boolean hasResponded(Set<Long> voters, long leader, long requestedAt) {
+    private boolean hasMajorityResponded(Set<Long> voters, long leader, long requestedAt) {
         long count = voters.stream()
-                .filter(voter -> voter == leader || responses.of(leader).of(voter)[0] > requestedAt)
+                .filter(voter ->
+                        voter == leader || responses.getOrCreate(leader).getOrCreate(voter)[0] > requestedAt)
                 .count();
         return voters.isEmpty() || count > voters.size() / 2;
     }

@@ -11,10 +11,10 @@ public final class SafetyViolation extends AssertionError {
      *
      * @param id the invariant's short, stable ID, such as {@code I1}
      * @param name the invariant's name, such as {@code election safety}
-     * @param what a description of the observed state
+     * @param description a description of the observed state
      */
-    public SafetyViolation(String id, String name, String what) {
-        super(id + " " + name + ": " + what);
+    public SafetyViolation(String id, String name, String description) {
+        super(id + " " + name + ": " + description);
         this.id = id;
     }
 

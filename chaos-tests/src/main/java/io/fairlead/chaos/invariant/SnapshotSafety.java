@@ -7,7 +7,7 @@ import io.fairlead.raft.message.SnapshotMeta;
  * Checks that a snapshot covers only committed entries (§7), and that its configuration is not newer than its last
  * entry.
  */
-final class SnapshotSafety extends Invariant implements Invariant.SeesSnapshots {
+final class SnapshotSafety extends Invariant implements Invariant.SnapshotObserver {
     private final ClusterLog logs;
 
     SnapshotSafety(ClusterLog logs) {
@@ -18,9 +18,9 @@ final class SnapshotSafety extends Invariant implements Invariant.SeesSnapshots 
     @Override
     public void onSnapshot(MemberView member, SnapshotMeta snapshot) {
         EntryId included = snapshot.lastIncluded();
-        if (included.index() > logs.committed()) {
+        if (included.index() > logs.commitIndex()) {
             throw violation("member " + member.id() + " has a snapshot at " + included + ", but the commit index is "
-                    + logs.committed());
+                    + logs.commitIndex());
         }
         if (included.index() > 0 && !logs.committedAt(included.index()).equals(included)) {
             throw violation("member " + member.id() + " has a snapshot at " + included + ", but the committed entry is "

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Checks that no two members apply different commands at the same index (§5.4.3), even across restarts and snapshots,
  * and that commands are applied in order and only after they are committed.
  */
-final class StateMachineSafety extends Invariant implements Invariant.SeesCommands {
-    private static final class Last {
-        int life;
+final class StateMachineSafety extends Invariant implements Invariant.CommandObserver {
+    private static final class LastApplied {
+        int processRun;
         long index;
     }
 
@@ -19,7 +19,7 @@ final class StateMachineSafety extends Invariant implements Invariant.SeesComman
     /** The first command that any member applied at each log index. */
     private final List<@Nullable Command> applied = new ArrayList<>();
 
-    private final PerMember<Last> lasts = new PerMember<>(Last::new);
+    private final MemberMap<LastApplied> lastApplied = new MemberMap<>(LastApplied::new);
 
     StateMachineSafety(ClusterLog logs) {
         super("I5", "state machine safety");
@@ -28,24 +28,24 @@ final class StateMachineSafety extends Invariant implements Invariant.SeesComman
 
     @Override
     public void onApplied(MemberView member, Command command) {
-        if (command.index() > logs.committed()) {
+        if (command.index() > logs.commitIndex()) {
             throw violation("member " + member.id() + " applied " + command.index() + ", but the commit index is only "
-                    + logs.committed());
+                    + logs.commitIndex());
         }
-        Last last = lasts.of(member.id());
-        if (last.life == member.life() && command.index() <= last.index) {
+        LastApplied last = lastApplied.getOrCreate(member.id());
+        if (last.processRun == member.processRun() && command.index() <= last.index) {
             throw violation("member " + member.id() + " applied " + command.index() + " after " + last.index);
         }
-        last.life = member.life();
+        last.processRun = member.processRun();
         last.index = command.index();
-        Command first = first(command);
+        Command first = recordIfFirst(command);
         if (first.term() != command.term() || !first.payload().equals(command.payload())) {
             throw violation("member " + member.id() + " applied a different command of term " + command.term() + " at "
                     + command.index() + " than was applied first, of term " + first.term());
         }
     }
 
-    private Command first(Command command) {
+    private Command recordIfFirst(Command command) {
         int index = Math.toIntExact(command.index());
         while (applied.size() <= index) {
             applied.add(null);

@@ -41,18 +41,18 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
             Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
         invocation.proceed();
-        RaftSimulation wanted = method.getExecutable().getAnnotation(RaftSimulation.class);
+        RaftSimulation annotation = method.getExecutable().getAnnotation(RaftSimulation.class);
         List<Object> arguments = method.getArguments();
-        if (wanted == null || arguments.size() != 1 || !(arguments.get(0) instanceof Simulated<?, ?> simulated)) {
+        if (annotation == null || arguments.size() != 1 || !(arguments.get(0) instanceof Simulated<?, ?> simulated)) {
             throw new IllegalStateException("a @RaftSimulation method must have exactly one Simulated parameter");
         }
         Scenario.Limits limits =
-                new Scenario.Limits(wanted.minVoters(), wanted.maxVoters(), Scenario.Limits.NONE.kinds());
-        Long only = Long.getLong("fairlead.seed");
-        long start = only != null ? only : Long.getLong("fairlead.start", wanted.start());
-        long seeds = only != null ? 1 : Integer.getInteger("fairlead.seeds", wanted.seeds());
+                new Scenario.Limits(annotation.minVoters(), annotation.maxVoters(), Scenario.Limits.NONE.kinds());
+        Long singleSeed = Long.getLong("fairlead.seed");
+        long start = singleSeed != null ? singleSeed : Long.getLong("fairlead.start", annotation.start());
+        long seeds = singleSeed != null ? 1 : Integer.getInteger("fairlead.seeds", annotation.seeds());
         for (long seed = start; seed < start + seeds; seed++) {
-            run(simulated, Scenario.of(seed, limits), only != null, MAX_SHRINK_NANOS);
+            run(simulated, Scenario.of(seed, limits), singleSeed != null, MAX_SHRINK_NANOS);
         }
     }
 
@@ -67,7 +67,7 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
         FailureReport report = shrunk.result().failure().orElseThrow();
         StringBuilder text = new StringBuilder("seed " + scenario.seed() + " fails: " + report.what());
         text.append("\nto reproduce: -Dfairlead.seed=").append(scenario.seed());
-        text.append("\npage: ").append(write(scenario.seed(), report.page()));
+        text.append("\npage: ").append(writeReport(scenario.seed(), report.page()));
         text.append("\nof ").append(scenario.plan().faults().size()).append(" faults, these are enough:");
         shrunk.scenario().plan().faults().forEach(fault -> text.append("\n  ").append(fault));
         throw new AssertionError(text.append('\n').append(report.text()).toString());
@@ -78,7 +78,7 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
         return Simulation.run(scenario, simulated.subject(scenario.load()), echo);
     }
 
-    private static String write(long seed, String page) {
+    private static String writeReport(long seed, String page) {
         Path file = REPORTS.resolve("seed-" + seed + ".html");
         try {
             Files.createDirectories(REPORTS);

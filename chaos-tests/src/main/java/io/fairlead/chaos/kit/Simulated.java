@@ -37,7 +37,7 @@ public final class Simulated<M extends StateMachine<R>, R> {
     private @Nullable LongFunction<M> machine;
     private boolean beginEmpty;
     private @Nullable Function<M, ?> state;
-    private BiPredicate<ByteBuffer, R> answers = (command, answer) -> true;
+    private BiPredicate<ByteBuffer, R> resultCheck = (command, response) -> true;
 
     /** Creates an empty definition. A {@link RaftSimulation} method receives one as its parameter. */
     public Simulated() {}
@@ -142,7 +142,7 @@ public final class Simulated<M extends StateMachine<R>, R> {
      * @return this
      */
     public Simulated<M, R> answers(BiPredicate<ByteBuffer, R> allowed) {
-        answers = allowed;
+        resultCheck = allowed;
         return this;
     }
 
@@ -162,10 +162,10 @@ public final class Simulated<M extends StateMachine<R>, R> {
      */
     public Subject<R> subject(MapClients.Load load) {
         requireComplete();
-        Judge<M, R> judge = new Judge<>(this);
+        StateMachineChecker<M, R> checker = new StateMachineChecker<>(this);
         return new Subject<>(
-                member -> new JudgedMachine<>(member, newMachine(member), judge),
-                cluster -> new Clients<>(cluster, load, this, judge));
+                member -> new CheckedMachine<>(member, newMachine(member), checker),
+                cluster -> new TestKitClients<>(cluster, load, this, checker));
     }
 
     /** Returns whether new state machines start empty, so that extra instances can be created for diagnosis. */
@@ -181,13 +181,13 @@ public final class Simulated<M extends StateMachine<R>, R> {
         return random.pick(commands).apply(random);
     }
 
-    @Nullable Object stateOf(M one) {
+    @Nullable Object stateOf(M instance) {
         Function<M, ?> function = state;
-        return function == null ? null : function.apply(one);
+        return function == null ? null : function.apply(instance);
     }
 
-    boolean allows(ByteBuffer command, R answer) {
-        return answers.test(command, answer);
+    boolean isValidResult(ByteBuffer command, R response) {
+        return resultCheck.test(command, response);
     }
 
     List<Rule<M>> rules() {

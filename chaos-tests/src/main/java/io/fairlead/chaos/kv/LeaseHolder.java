@@ -21,69 +21,69 @@ final class LeaseHolder {
     private static final double MEAN_PAUSE = 250e6;
 
     /** The probability that the client switches to another lease before a renewal. */
-    private static final double FORGETS = 0.05;
+    private static final double SWITCH_PROBABILITY = 0.05;
 
     private final SimCluster<KvResult> cluster;
-    private final Services services;
+    private final MemberServices services;
     private final StoreOracle oracle;
-    private final Supplier<@Nullable SimMember<KvResult>> anyMember;
+    private final Supplier<@Nullable SimMember<KvResult>> randomMember;
     private final Randomness random;
     private boolean running;
-    private long cared;
+    private long currentLease;
 
     LeaseHolder(
             SimCluster<KvResult> cluster,
-            Services services,
+            MemberServices services,
             StoreOracle oracle,
-            Supplier<@Nullable SimMember<KvResult>> anyMember,
+            Supplier<@Nullable SimMember<KvResult>> randomMember,
             int number) {
         this.cluster = cluster;
         this.services = services;
         this.oracle = oracle;
-        this.anyMember = anyMember;
+        this.randomMember = randomMember;
         random = Randomness.of(cluster.seed(), "lease holder", number);
     }
 
     void start() {
         running = true;
-        pause();
+        scheduleNextRenewal();
     }
 
     void stop() {
         running = false;
     }
 
-    private void pause() {
-        cluster.scheduler().after(random.exponential(MEAN_PAUSE), LABEL, this::goOn);
+    private void scheduleNextRenewal() {
+        cluster.scheduler().scheduleAfter(random.exponential(MEAN_PAUSE), LABEL, this::renewNextLease);
     }
 
-    private void goOn() {
+    private void renewNextLease() {
         if (!running) {
             return;
         }
-        pause();
+        scheduleNextRenewal();
         List<Long> live = new ArrayList<>(oracle.model().leases());
         if (live.isEmpty()) {
             return;
         }
-        if (!live.contains(cared) || random.chance(FORGETS)) {
-            cared = random.pick(live);
+        if (!live.contains(currentLease) || random.chance(SWITCH_PROBABILITY)) {
+            currentLease = random.pick(live);
         }
-        SimMember<KvResult> member = anyMember.get();
-        LeaseKeeper keeper = member == null ? null : services.leases(member);
+        SimMember<KvResult> member = randomMember.get();
+        LeaseKeeper keeper = member == null ? null : services.leaseKeeper(member);
         if (member != null && keeper != null) {
-            renew(member, keeper, cared);
+            renew(member, keeper, currentLease);
         }
     }
 
     private void renew(SimMember<KvResult> member, LeaseKeeper keeper, long lease) {
-        int life = member.life();
-        long asked = oracle.fastestTime();
-        long grant = oracle.model().grantOf(lease);
+        int processRun = member.processRun();
+        long sentAt = oracle.fastestClockTime();
+        long grant = oracle.model().grantNumberOf(lease);
         keeper.renew(lease).whenComplete((seconds, failure) -> {
-            boolean isHeard = member.life() == life && member.isUp();
-            if (failure == null && isHeard && seconds > 0) {
-                oracle.promised(lease, grant, asked, seconds);
+            boolean isSameProcess = member.processRun() == processRun && member.isUp();
+            if (failure == null && isSameProcess && seconds > 0) {
+                oracle.recordRenewal(lease, grant, sentAt, seconds);
             }
         });
     }

@@ -22,28 +22,33 @@ import java.util.concurrent.locks.LockSupport;
  * <p><b>Threads:</b> one.
  */
 final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
-    private static final double FLUSHES = 0.03;
+    private static final double FLUSH_PROBABILITY = 0.03;
     private static final long HASHED_EVERY = 16;
     private static final long FLUSH_POLL_NANOS = 200_000;
 
     private final long member;
     private final StoreOracle oracle;
-    private final Tickets tickets;
+    private final SnapshotReferences snapshotReferences;
     private final Randomness random;
     private long hashed;
     private boolean closed;
 
-    ModelledStore(long member, KvStateMachine real, StoreOracle oracle, Tickets tickets, Randomness random) {
+    ModelledStore(
+            long member,
+            KvStateMachine real,
+            StoreOracle oracle,
+            SnapshotReferences snapshotReferences,
+            Randomness random) {
         super(real);
         this.member = member;
         this.oracle = oracle;
-        this.tickets = tickets;
+        this.snapshotReferences = snapshotReferences;
         this.random = random;
-        lookAtAll();
+        checkAgainstModel();
     }
 
     KvStore store() {
-        return real().store();
+        return delegate().store();
     }
 
     @Override
@@ -53,40 +58,40 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         super.applyAll(commands, (position, result) -> {
             Command command = commands.get(position);
             if (command.index() > known) { // Commands replayed after a restart have no result to check.
-                oracle.applied(member, command, result);
+                oracle.checkApplied(member, command, result);
             }
             results.complete(position, result);
         });
         if (store().currentRevision() > seen) {
-            watch(Math.max(seen + 1, store().compactedRevision()));
+            checkWatchEvents(Math.max(seen + 1, store().compactedRevision()));
         }
-        if (random.chance(FLUSHES)) {
+        if (random.chance(FLUSH_PROBABILITY)) {
             flush();
         }
         long due = store().currentRevision() / HASHED_EVERY * HASHED_EVERY;
         if (due > hashed && due >= store().compactedRevision()) {
             hashed = due;
-            hash(due);
+            checkHash(due);
         }
     }
 
     private void flush() {
         long applied = store().appliedIndex();
-        real().startFlush();
+        delegate().startFlush();
         while (durableIndex() < applied) {
             LockSupport.parkNanos(FLUSH_POLL_NANOS); // Spinning would take the processor from the thread that flushes.
         }
     }
 
     /** Compares the store's watch events from revision {@code from} with the model's. */
-    private void watch(long from) {
+    private void checkWatchEvents(long from) {
         List<Event> events = new ArrayList<>();
         KvResult result = store().changes(KeyRange.all(), from, true, events::add);
-        oracle.watched(member, from, events, result, store().compactedRevision());
+        oracle.checkPolledEvents(member, from, events, result, store().compactedRevision());
     }
 
-    private void hash(long revision) {
-        oracle.hashed(
+    private void checkHash(long revision) {
+        oracle.checkHash(
                 member,
                 revision,
                 store().compactedRevision(),
@@ -94,30 +99,30 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
     }
 
     /** Compares the store's revisions, hash, retained events and past contents with the model. */
-    void lookAtAll() {
+    void checkAgainstModel() {
         KvStore store = store();
         long newest = store.currentRevision();
-        oracle.hasApplied(member, store.appliedIndex(), newest, store.compactedRevision());
-        hash(newest);
-        watch(Math.max(1, store.compactedRevision()));
+        oracle.checkRecoveredState(member, store.appliedIndex(), newest, store.compactedRevision());
+        checkHash(newest);
+        checkWatchEvents(Math.max(1, store.compactedRevision()));
         long oldest = Math.max(1, store.compactedRevision());
         for (long revision : new long[] {oldest, (oldest + newest) / 2, newest}) {
-            var everything = Requests.everything(revision);
-            oracle.read(member, everything, store.range(everything), newest);
+            var everything = RequestGenerator.readAllKeys(revision);
+            oracle.checkRead(member, everything, store.range(everything), newest);
         }
     }
 
     @Override
     public Snapshot snapshot() {
-        return tickets.snapshot(super.snapshot(), store().currentRevision());
+        return snapshotReferences.wrapSnapshot(super.snapshot(), store().currentRevision());
     }
 
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
-        try (InputStream carried = tickets.redeem(snapshot)) {
+        try (InputStream carried = snapshotReferences.openReferencedSnapshot(snapshot)) {
             super.restore(carried, lastIncludedIndex);
         }
-        lookAtAll();
+        checkAgainstModel();
     }
 
     @Override

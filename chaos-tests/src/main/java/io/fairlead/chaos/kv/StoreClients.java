@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreClients implements Workload<KvResult> {
     private static final long LABEL = 11;
-    private static final int KEYS_FOR_ONE = 4;
+    private static final int KEY_COUNT_FACTOR = 4;
     private static final int WATCHERS = 2;
     private static final double MEAN_WATCH_PAUSE = 300e6;
     private static final double LOCAL_READS = 0.3;
@@ -41,16 +41,16 @@ final class StoreClients implements Workload<KvResult> {
     private final MapClients.Load load;
     private final StoreOracle oracle;
     private final Randomness random;
-    private final Requests requests;
-    private final List<Watcher> watchers = new ArrayList<>();
-    private final Services services;
+    private final RequestGenerator requests;
+    private final List<PollingWatcher> watchers = new ArrayList<>();
+    private final MemberServices services;
     private final List<StreamWatcher> streams = new ArrayList<>();
     private final List<LeaseHolder> holders = new ArrayList<>();
     private final double meanThinkTime;
     private boolean running;
     private int pending;
     private long acknowledged;
-    private long refused;
+    private long rejected;
     private long unknown;
     private long seenIndex;
     private long seenRevision = 1;
@@ -61,26 +61,26 @@ final class StoreClients implements Workload<KvResult> {
         this.oracle = oracle;
         meanThinkTime = Math.max((double) load.meanThinkTime(), MIN_CALL_INTERVAL * load.clients());
         random = Randomness.of(cluster.seed(), "store clients");
-        services = new Services(cluster);
-        requests = new Requests(
-                Randomness.of(cluster.seed(), "store requests"), KEYS_FOR_ONE * load.keys(), load.maxPadding());
+        services = new MemberServices(cluster);
+        requests = new RequestGenerator(
+                Randomness.of(cluster.seed(), "store requests"), KEY_COUNT_FACTOR * load.keys(), load.maxPadding());
     }
 
     @Override
     public void start() {
         running = true;
         for (int i = 0; i < load.clients(); i++) {
-            think();
+            scheduleNextRequest();
         }
         for (int i = 0; i < WATCHERS; i++) {
-            Watcher watcher = new Watcher();
+            PollingWatcher watcher = new PollingWatcher();
             watchers.add(watcher);
-            watcher.pause();
+            watcher.scheduleNextPoll();
         }
         services.start();
         for (int i = 0; i < WATCHERS; i++) {
-            streams.add(new StreamWatcher(cluster, services, oracle, this::anyMember, i));
-            holders.add(new LeaseHolder(cluster, services, oracle, this::anyMember, i));
+            streams.add(new StreamWatcher(cluster, services, oracle, this::randomMember, i));
+            holders.add(new LeaseHolder(cluster, services, oracle, this::randomMember, i));
         }
         streams.forEach(StreamWatcher::start);
         holders.forEach(LeaseHolder::start);
@@ -105,43 +105,43 @@ final class StoreClients implements Workload<KvResult> {
         return pending + oracle.model().leases().size() + (int) behind;
     }
 
-    private void think() {
-        cluster.scheduler().after(random.exponential(meanThinkTime), LABEL, this::next);
+    private void scheduleNextRequest() {
+        cluster.scheduler().scheduleAfter(random.exponential(meanThinkTime), LABEL, this::sendNextRequest);
     }
 
-    private @Nullable SimMember<KvResult> anyMember() {
-        List<SimMember<KvResult>> able = able();
-        return able.isEmpty() ? null : random.pick(able);
+    private @Nullable SimMember<KvResult> randomMember() {
+        List<SimMember<KvResult>> membersWithOpenStore = membersWithOpenStore();
+        return membersWithOpenStore.isEmpty() ? null : random.pick(membersWithOpenStore);
     }
 
     /** Returns the members whose store is open. A stopping member closes its store before its process ends. */
-    private List<SimMember<KvResult>> able() {
+    private List<SimMember<KvResult>> membersWithOpenStore() {
         return cluster.members().values().stream()
                 .filter(member -> member.machine() instanceof ModelledStore store && !store.isClosed())
                 .toList();
     }
 
-    private void next() {
+    private void sendNextRequest() {
         if (!running) {
             return;
         }
-        SimMember<KvResult> member = anyMember();
+        SimMember<KvResult> member = randomMember();
         if (member == null) {
-            think();
+            scheduleNextRequest();
         } else if (!random.chance(load.readShare())) {
-            new Write(member, requests.nextWrite(oracle.model().revision()), true).begin();
+            new Write(member, requests.nextWrite(oracle.model().revision()), true).start();
         } else if (random.chance(LOCAL_READS)) {
-            readHere(member, requests.nextRead(oracle.model().revision()), 1);
-            think();
+            readLocally(member, requests.nextRead(oracle.model().revision()), 1);
+            scheduleNextRequest();
         } else {
-            new Read(member, requests.nextRead(oracle.model().revision()), true).begin();
+            new Read(member, requests.nextRead(oracle.model().revision()), true).start();
         }
     }
 
     /** Performs and checks a local read, which may be stale. */
-    private void readHere(SimMember<KvResult> member, RangeRequest range, long floor) {
+    private void readLocally(SimMember<KvResult> member, RangeRequest range, long floor) {
         KvResult result = storeOf(member).store().range(range);
-        oracle.read(member.id(), range, result, floor);
+        oracle.checkRead(member.id(), range, result, floor);
     }
 
     private static ModelledStore storeOf(SimMember<KvResult> member) {
@@ -151,28 +151,28 @@ final class StoreClients implements Workload<KvResult> {
     @Override
     public void writeOnce(SimMember<KvResult> member) {
         if (member.group() != null) {
-            new Write(member, requests.nextWrite(oracle.model().revision()), false).begin();
+            new Write(member, requests.nextWrite(oracle.model().revision()), false).start();
         }
     }
 
     @Override
     public void readEverywhere() {
-        able().forEach(member -> new Read(member, Requests.everything(0), false).begin());
+        membersWithOpenStore().forEach(member -> new Read(member, RequestGenerator.readAllKeys(0), false).start());
     }
 
     @Override
-    public boolean alike(StateMachine<KvResult> one, StateMachine<KvResult> other) {
-        return ((ModelledStore) one).store().hash()
+    public boolean alike(StateMachine<KvResult> first, StateMachine<KvResult> other) {
+        return ((ModelledStore) first).store().hash()
                 == ((ModelledStore) other).store().hash();
     }
 
     @Override
     public void checkAtEnd() {
-        for (SimMember<KvResult> member : able()) {
+        for (SimMember<KvResult> member : membersWithOpenStore()) {
             ModelledStore store = storeOf(member);
             store.store().compacted(store.store().compactedRevision()).join();
-            store.lookAtAll();
-            watchers.forEach(watcher -> watcher.look(member));
+            store.checkAgainstModel();
+            watchers.forEach(watcher -> watcher.pollChanges(member));
         }
     }
 
@@ -183,7 +183,7 @@ final class StoreClients implements Workload<KvResult> {
 
     @Override
     public String summary() {
-        return acknowledged + " acknowledged, " + refused + " rejected, " + unknown + " unknown, revision "
+        return acknowledged + " acknowledged, " + rejected + " rejected, " + unknown + " unknown, revision "
                 + oracle.model().revision();
     }
 
@@ -196,28 +196,28 @@ final class StoreClients implements Workload<KvResult> {
      * A watcher that polls random members and must see every change exactly once. It skips revisions that were
      * compacted before it read them.
      */
-    private final class Watcher {
+    private final class PollingWatcher {
         private long next = 1;
 
-        void pause() {
-            cluster.scheduler().after(random.exponential(MEAN_WATCH_PAUSE), LABEL, this::goOn);
+        void scheduleNextPoll() {
+            cluster.scheduler().scheduleAfter(random.exponential(MEAN_WATCH_PAUSE), LABEL, this::pollRandomMember);
         }
 
-        private void goOn() {
+        private void pollRandomMember() {
             if (running) {
-                SimMember<KvResult> member = anyMember();
+                SimMember<KvResult> member = randomMember();
                 if (member != null) {
-                    look(member);
+                    pollChanges(member);
                 }
-                pause();
+                scheduleNextPoll();
             }
         }
 
-        void look(SimMember<KvResult> member) {
+        void pollChanges(SimMember<KvResult> member) {
             List<Event> events = new ArrayList<>();
             var store = storeOf(member).store();
             KvResult result = store.changes(KeyRange.all(), next, true, events::add);
-            oracle.watched(member.id(), next, events, result, store.compactedRevision());
+            oracle.checkPolledEvents(member.id(), next, events, result, store.compactedRevision());
             next = result.isError() ? store.compactedRevision() : Math.max(next, result.revision() + 1);
         }
     }
@@ -225,67 +225,67 @@ final class StoreClients implements Workload<KvResult> {
     /** A request to one process run of a member. */
     private abstract class Call {
         final SimMember<KvResult> member;
-        private final int life;
-        private final boolean goesOn;
+        private final int processRun;
+        private final boolean schedulesNext;
         private boolean ended;
 
-        Call(SimMember<KvResult> member, boolean goesOn) {
+        Call(SimMember<KvResult> member, boolean schedulesNext) {
             this.member = member;
-            this.life = member.life();
-            this.goesOn = goesOn;
+            this.processRun = member.processRun();
+            this.schedulesNext = schedulesNext;
             pending++;
         }
 
         /** Sends the request through the given Raft group. */
-        abstract CompletionStage<KvResult> ask(RaftGroup<KvResult> group);
+        abstract CompletionStage<KvResult> send(RaftGroup<KvResult> group);
 
         /** Checks the result against the model. */
-        abstract void answered(KvResult result);
+        abstract void checkResult(KvResult result);
 
         /** Called if the request was rejected and certainly had no effect. */
-        abstract void refusedForSure();
+        abstract void onRejected();
 
-        void begin() {
+        void start() {
             cluster.trace().add(member.id(), "receives request:", this);
-            cluster.scheduler().after(load.patience(), LABEL, this::giveUp);
-            BiConsumer<@Nullable KvResult, @Nullable Throwable> whenDone = this::done;
-            ask(Objects.requireNonNull(member.group())).whenComplete(whenDone);
+            cluster.scheduler().scheduleAfter(load.patience(), LABEL, this::onTimeout);
+            BiConsumer<@Nullable KvResult, @Nullable Throwable> whenDone = this::onResponse;
+            send(Objects.requireNonNull(member.group())).whenComplete(whenDone);
         }
 
-        private void done(@Nullable KvResult result, @Nullable Throwable failure) {
-            if (ended || member.life() != life || !member.isUp()) {
+        private void onResponse(@Nullable KvResult result, @Nullable Throwable failure) {
+            if (ended || member.processRun() != processRun || !member.isUp()) {
                 return; // Ignore a response after the timeout, or from a process that has crashed.
             }
-            end();
+            complete();
             if (result != null) {
                 acknowledged++;
-                answered(result);
+                checkResult(result);
                 return;
             }
-            Throwable why = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
-            if (!(why instanceof RaftException known)) {
-                cluster.failed(
+            Throwable reason = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
+            if (!(reason instanceof RaftException known)) {
+                cluster.reportFailure(
                         new AssertionError("a request failed with an exception other than RaftException", failure));
             } else if (known.effect() == RaftException.Effect.NONE) {
-                refused++;
-                refusedForSure();
+                rejected++;
+                onRejected();
             } else {
                 unknown++;
             }
         }
 
-        private void giveUp() {
+        private void onTimeout() {
             if (!ended) {
                 unknown++;
-                end();
+                complete();
             }
         }
 
-        private void end() {
+        private void complete() {
             ended = true;
             pending--;
-            if (goesOn) {
-                think();
+            if (schedulesNext) {
+                scheduleNextRequest();
             }
         }
     }
@@ -295,26 +295,26 @@ final class StoreClients implements Workload<KvResult> {
         private final long serial;
         private final long floor = seenIndex;
 
-        Write(SimMember<KvResult> member, Message request, boolean goesOn) {
-            super(member, goesOn);
+        Write(SimMember<KvResult> member, Message request, boolean schedulesNext) {
+            super(member, schedulesNext);
             this.request = request;
-            serial = oracle.ask(request);
+            serial = oracle.recordRequest(request);
         }
 
         @Override
-        CompletionStage<KvResult> ask(RaftGroup<KvResult> group) {
-            return group.propose(Requests.command(serial, request));
+        CompletionStage<KvResult> send(RaftGroup<KvResult> group) {
+            return group.propose(RequestGenerator.encodeCommand(serial, request));
         }
 
         @Override
-        void answered(KvResult result) {
-            seenIndex = Math.max(seenIndex, oracle.answered(member.id(), serial, result, floor));
+        void checkResult(KvResult result) {
+            seenIndex = Math.max(seenIndex, oracle.checkWrite(member.id(), serial, result, floor));
             seenRevision = Math.max(seenRevision, result.revision());
         }
 
         @Override
-        void refusedForSure() {
-            oracle.refused(serial);
+        void onRejected() {
+            oracle.recordRejection(serial);
         }
 
         @Override
@@ -327,26 +327,26 @@ final class StoreClients implements Workload<KvResult> {
         private final RangeRequest range;
         private final long floor = seenRevision;
 
-        Read(SimMember<KvResult> member, RangeRequest range, boolean goesOn) {
-            super(member, goesOn);
+        Read(SimMember<KvResult> member, RangeRequest range, boolean schedulesNext) {
+            super(member, schedulesNext);
             this.range = range;
         }
 
         @Override
-        CompletionStage<KvResult> ask(RaftGroup<KvResult> group) {
+        CompletionStage<KvResult> send(RaftGroup<KvResult> group) {
             ModelledStore store = storeOf(member);
             return group.readBarrier(Consistency.LINEARIZABLE)
                     .thenApply(index -> store.store().range(range));
         }
 
         @Override
-        void answered(KvResult result) {
-            oracle.read(member.id(), range, result, floor);
+        void checkResult(KvResult result) {
+            oracle.checkRead(member.id(), range, result, floor);
             seenRevision = Math.max(seenRevision, result.revision());
         }
 
         @Override
-        void refusedForSure() {}
+        void onRejected() {}
 
         @Override
         public String toString() {

@@ -24,8 +24,8 @@ public final class StoreFiles implements AutoCloseable {
     private static final Path MEMORY = Path.of("/dev/shm");
 
     private final Path directory;
-    private final Tickets tickets;
-    private final Map<Long, Open> open = new HashMap<>();
+    private final SnapshotReferences snapshotReferences;
+    private final Map<Long, OpenStore> open = new HashMap<>();
 
     /** The data that a store loses in a restart. */
     public enum Loss {
@@ -40,8 +40,8 @@ public final class StoreFiles implements AutoCloseable {
         EVERYTHING
     }
 
-    private record Open(KvStateMachine machine, RetainedDatabase database) {
-        boolean survives(Loss loss) {
+    private record OpenStore(KvStateMachine machine, RetainedDatabase database) {
+        boolean canStayOpen(Loss loss) {
             return !database.isReplaced()
                     && switch (loss) {
                         case NOTHING -> true;
@@ -56,43 +56,43 @@ public final class StoreFiles implements AutoCloseable {
         String name = "fairlead-sim-";
         directory =
                 Files.isWritable(MEMORY) ? Files.createTempDirectory(MEMORY, name) : Files.createTempDirectory(name);
-        tickets = new Tickets(directory);
+        snapshotReferences = new SnapshotReferences(directory);
     }
 
     /** Returns the helper that replaces these stores' snapshots with deterministic references. */
-    public Tickets tickets() {
-        return tickets;
+    public SnapshotReferences snapshotReferences() {
+        return snapshotReferences;
     }
 
     /** Closes the member's store as a crash does, if it has one, and opens the store of its next run. */
     public KvStateMachine restart(long member, Loss loss) {
         KvStateMachine kept = null;
-        Open former = open.remove(member);
+        OpenStore former = open.remove(member);
         if (former != null) {
             former.machine.closeWithoutFlush();
-            kept = former.survives(loss) ? former.database.reopen() : null;
+            kept = former.canStayOpen(loss) ? former.database.reopen() : null;
             former.database.close();
         }
         KvStateMachine machine = kept == null ? openFiles(member, loss) : kept;
-        open.put(member, new Open(machine, machine.retainDatabase()));
+        open.put(member, new OpenStore(machine, machine.retainDatabase()));
         return machine;
     }
 
     private KvStateMachine openFiles(long member, Loss loss) {
-        Path place = directory.resolve("member-" + member);
+        Path path = directory.resolve("member-" + member);
         try {
             if (loss == Loss.EVERYTHING) {
-                Directories.delete(place);
+                Directories.delete(path);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return KvStateMachine.open(place, OPTIONS);
+        return KvStateMachine.open(path, OPTIONS);
     }
 
     @Override
     public void close() throws IOException {
-        for (Open store : open.values()) {
+        for (OpenStore store : open.values()) {
             store.machine.closeWithoutFlush();
             store.database.close();
         }

@@ -33,34 +33,34 @@ import java.util.TreeMap;
 
 /**
  * A simple reference model of the store, which keeps the full content and the events of every revision. It supports the
- * requests that {@link Requests} generates. Keys are ASCII.
+ * requests that {@link RequestGenerator} generates. Keys are ASCII.
  */
 final class StoreModel {
     private final List<NavigableMap<String, KeyValue>> contents = new ArrayList<>();
     private final List<List<Event>> events = new ArrayList<>();
-    private final NavigableMap<Long, Leased> leases = new TreeMap<>();
+    private final NavigableMap<Long, Lease> leases = new TreeMap<>();
     private long grants;
-    private long compacted = -1;
-    private NavigableMap<String, KeyValue> now = new TreeMap<>();
+    private long compactedRevision = -1;
+    private NavigableMap<String, KeyValue> current = new TreeMap<>();
     private List<Event> changes = List.of();
 
     StoreModel() {
         for (int revision = 0; revision <= 1; revision++) {
-            contents.add(now);
+            contents.add(current);
             events.add(changes);
         }
     }
 
     /** A lease, with the sequence number of the grant that created it and its TTL. */
-    private record Leased(long grant, long seconds) {}
+    private record Lease(long grant, long seconds) {}
 
     /** Thrown for a request that the store must reject. */
-    private static final class Refused extends Exception {
+    private static final class RejectedException extends Exception {
         private static final long serialVersionUID = 1L;
 
         final KvError error;
 
-        Refused(KvError error) {
+        RejectedException(KvError error) {
             super(error.message());
             this.error = error;
         }
@@ -71,8 +71,8 @@ final class StoreModel {
     }
 
     /** Returns the oldest readable revision, or -1 if the store was never compacted. */
-    long compacted() {
-        return compacted;
+    long compactedRevision() {
+        return compactedRevision;
     }
 
     /** Returns the events of a revision, each with the previous version of its key. */
@@ -89,40 +89,40 @@ final class StoreModel {
      * Returns the sequence number of the grant that created a lease, or 0 if the lease does not exist. It distinguishes
      * leases that reuse an ID.
      */
-    long grantOf(long lease) {
-        Leased found = leases.get(lease);
+    long grantNumberOf(long lease) {
+        Lease found = leases.get(lease);
         return found == null ? 0 : found.grant;
     }
 
     /** Executes the next request in the log, whose entry has the given term. */
-    Answer execute(Message request, long term) {
-        begin();
+    StoreResult execute(Message request, long term) {
+        beginRevision();
         try {
             Message response = write(request, term);
-            end();
-            return Answer.of(response);
-        } catch (Refused refused) {
-            return Answer.refused(refused.error);
+            commitRevision();
+            return StoreResult.of(response);
+        } catch (RejectedException rejection) {
+            return StoreResult.ofError(rejection.error);
         }
     }
 
-    private void begin() {
-        now = new TreeMap<>(contents.get(contents.size() - 1));
+    private void beginRevision() {
+        current = new TreeMap<>(contents.get(contents.size() - 1));
         changes = new ArrayList<>();
     }
 
-    private void end() {
+    private void commitRevision() {
         if (!changes.isEmpty()) {
-            contents.add(now);
+            contents.add(current);
             events.add(changes);
-            begin();
+            beginRevision();
         }
     }
 
-    private Message write(Message request, long term) throws Refused {
+    private Message write(Message request, long term) throws RejectedException {
         if (request instanceof PutRequest put) {
             checkLease(put);
-            checkPrevious(put);
+            checkKeyExistsIfRequired(put);
             return put(put);
         }
         if (request instanceof DeleteRangeRequest delete) {
@@ -152,11 +152,11 @@ final class StoreModel {
         throw new IllegalArgumentException("the model does not know " + request);
     }
 
-    private LeaseGrantResponse grant(LeaseGrantRequest request) throws Refused {
+    private LeaseGrantResponse grant(LeaseGrantRequest request) throws RejectedException {
         if (leases.containsKey(request.getID())) {
-            throw new Refused(KvError.LEASE_EXISTS);
+            throw new RejectedException(KvError.LEASE_EXISTS);
         }
-        leases.put(request.getID(), new Leased(++grants, request.getTTL()));
+        leases.put(request.getID(), new Lease(++grants, request.getTTL()));
         return LeaseGrantResponse.newBuilder()
                 .setHeader(header(revision()))
                 .setID(request.getID())
@@ -164,9 +164,9 @@ final class StoreModel {
                 .build();
     }
 
-    private LeaseRevokeResponse revoke(long lease) throws Refused {
+    private LeaseRevokeResponse revoke(long lease) throws RejectedException {
         if (leases.remove(lease) == null) {
-            throw new Refused(KvError.LEASE_NOT_FOUND);
+            throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
         deleteKeysOf(lease);
         return LeaseRevokeResponse.newBuilder()
@@ -175,12 +175,12 @@ final class StoreModel {
     }
 
     /** Expires the listed leases that still exist. The keys of each lease are deleted in a separate revision. */
-    private ExpireLeasesResponse expire(ExpireLeasesRequest expiry, long term) throws Refused {
+    private ExpireLeasesResponse expire(ExpireLeasesRequest expiry, long term) throws RejectedException {
         checkTerm(expiry.getTerm(), term);
         for (long lease : expiry.getIDsList()) {
             if (leases.remove(lease) != null) {
                 deleteKeysOf(lease);
-                end();
+                commitRevision();
             }
         }
         return ExpireLeasesResponse.newBuilder()
@@ -189,20 +189,22 @@ final class StoreModel {
                 .build();
     }
 
-    private static void checkTerm(long decided, long term) throws Refused {
+    private static void checkTerm(long decided, long term) throws RejectedException {
         if (decided != term) {
-            throw new Refused(KvError.LEADER_CHANGED);
+            throw new RejectedException(KvError.LEADER_CHANGED);
         }
     }
 
     private void deleteKeysOf(long lease) {
-        List.copyOf(now.values()).stream().filter(kv -> kv.getLease() == lease).forEach(kv -> {
-            now.remove(kv.getKey().toStringUtf8());
-            changes.add(deletionOf(kv));
-        });
+        List.copyOf(current.values()).stream()
+                .filter(kv -> kv.getLease() == lease)
+                .forEach(kv -> {
+                    current.remove(kv.getKey().toStringUtf8());
+                    changes.add(deleteEventFor(kv));
+                });
     }
 
-    private Event deletionOf(KeyValue ended) {
+    private Event deleteEventFor(KeyValue ended) {
         KeyValue tombstone = KeyValue.newBuilder()
                 .setKey(ended.getKey())
                 .setModRevision(revision() + 1)
@@ -215,9 +217,9 @@ final class StoreModel {
     }
 
     /** Returns the expected result of a read on a store whose current revision is {@code revision}. */
-    Answer read(RangeRequest range, long revision) {
+    StoreResult read(RangeRequest range, long revision) {
         long at = range.getRevision() > 0 ? range.getRevision() : revision;
-        return Answer.of(range(range, contents.get((int) at), revision));
+        return StoreResult.of(range(range, contents.get((int) at), revision));
     }
 
     private long headerRevision() {
@@ -228,31 +230,31 @@ final class StoreModel {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private void checkLease(PutRequest put) throws Refused {
+    private void checkLease(PutRequest put) throws RejectedException {
         if (put.getLease() != 0 && !leases.containsKey(put.getLease())) {
-            throw new Refused(KvError.LEASE_NOT_FOUND);
+            throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
     }
 
-    private void checkPrevious(PutRequest put) throws Refused {
+    private void checkKeyExistsIfRequired(PutRequest put) throws RejectedException {
         if ((put.getIgnoreValue() || put.getIgnoreLease())
-                && !now.containsKey(put.getKey().toStringUtf8())) {
-            throw new Refused(KvError.KEY_NOT_FOUND);
+                && !current.containsKey(put.getKey().toStringUtf8())) {
+            throw new RejectedException(KvError.KEY_NOT_FOUND);
         }
     }
 
-    private void check(RangeRequest range) throws Refused {
+    private void check(RangeRequest range) throws RejectedException {
         if (range.getRevision() > revision()) {
-            throw new Refused(KvError.FUTURE_REVISION);
+            throw new RejectedException(KvError.FUTURE_REVISION);
         }
-        if (range.getRevision() > 0 && range.getRevision() < compacted) {
-            throw new Refused(KvError.COMPACTED);
+        if (range.getRevision() > 0 && range.getRevision() < compactedRevision) {
+            throw new RejectedException(KvError.COMPACTED);
         }
     }
 
     private PutResponse put(PutRequest put) {
         String key = put.getKey().toStringUtf8();
-        KeyValue before = now.get(key);
+        KeyValue before = current.get(key);
         KeyValue.Builder after = KeyValue.newBuilder()
                 .setKey(put.getKey())
                 .setValue(before != null && put.getIgnoreValue() ? before.getValue() : put.getValue())
@@ -268,31 +270,31 @@ final class StoreModel {
                 response.setPrevKv(before);
             }
         }
-        now.put(key, after.build());
+        current.put(key, after.build());
         changes.add(event.build());
         return response.setHeader(header(headerRevision())).build();
     }
 
     private DeleteRangeResponse delete(DeleteRangeRequest delete) {
-        NavigableMap<String, KeyValue> gone =
-                select(now, delete.getKey().toStringUtf8(), delete.getRangeEnd().toStringUtf8());
-        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(gone.size());
-        for (KeyValue kv : gone.values()) {
-            changes.add(deletionOf(kv));
+        NavigableMap<String, KeyValue> deleted = selectRange(
+                current, delete.getKey().toStringUtf8(), delete.getRangeEnd().toStringUtf8());
+        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(deleted.size());
+        for (KeyValue kv : deleted.values()) {
+            changes.add(deleteEventFor(kv));
             if (delete.getPrevKv()) {
                 response.addPrevKvs(kv);
             }
         }
-        gone.clear();
+        deleted.clear();
         return response.setHeader(header(headerRevision())).build();
     }
 
-    private TxnResponse txn(TxnRequest txn) throws Refused {
-        boolean succeeded = txn.getCompareList().stream().allMatch(this::holds);
+    private TxnResponse txn(TxnRequest txn) throws RejectedException {
+        boolean succeeded = txn.getCompareList().stream().allMatch(this::evaluateCompare);
         List<RequestOp> ops = succeeded ? txn.getSuccessList() : txn.getFailureList();
         for (RequestOp op : ops) {
             if (op.hasRequestPut()) {
-                checkPrevious(op.getRequestPut());
+                checkKeyExistsIfRequired(op.getRequestPut());
                 checkLease(op.getRequestPut());
             } else if (op.hasRequestRange()) {
                 check(op.getRequestRange());
@@ -306,62 +308,62 @@ final class StoreModel {
     }
 
     private ResponseOp execute(RequestOp op) {
-        ResponseOp.Builder answer = ResponseOp.newBuilder();
+        ResponseOp.Builder response = ResponseOp.newBuilder();
         if (op.hasRequestPut()) {
-            answer.setResponsePut(put(op.getRequestPut()));
+            response.setResponsePut(put(op.getRequestPut()));
         } else if (op.hasRequestDeleteRange()) {
-            answer.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
+            response.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
         } else {
             RangeRequest range = op.getRequestRange();
-            var content = range.getRevision() > 0 ? contents.get((int) range.getRevision()) : now;
-            answer.setResponseRange(range(range, content, headerRevision()));
+            var content = range.getRevision() > 0 ? contents.get((int) range.getRevision()) : current;
+            response.setResponseRange(range(range, content, headerRevision()));
         }
-        return answer.build();
+        return response.build();
     }
 
-    private boolean holds(Compare compare) {
-        KeyValue kv = now.getOrDefault(compare.getKey().toStringUtf8(), KeyValue.getDefaultInstance());
+    private boolean evaluateCompare(Compare compare) {
+        KeyValue kv = current.getOrDefault(compare.getKey().toStringUtf8(), KeyValue.getDefaultInstance());
         if (compare.getTarget() == Compare.CompareTarget.VALUE) {
             return kv.getVersion() != 0 && kv.getValue().equals(compare.getValue());
         }
         long found = 0;
-        long wanted = 0;
+        long expected = 0;
         switch (compare.getTarget()) {
             case VERSION -> {
                 found = kv.getVersion();
-                wanted = compare.getVersion();
+                expected = compare.getVersion();
             }
             case MOD -> {
                 found = kv.getModRevision();
-                wanted = compare.getModRevision();
+                expected = compare.getModRevision();
             }
             case LEASE -> {
                 found = kv.getLease();
-                wanted = compare.getLease();
+                expected = compare.getLease();
             }
             default -> throw new IllegalArgumentException("the model does not compare " + compare.getTarget());
         }
         return switch (compare.getResult()) {
-            case EQUAL -> found == wanted;
-            case NOT_EQUAL -> found != wanted;
-            case GREATER -> found > wanted;
-            default -> found < wanted;
+            case EQUAL -> found == expected;
+            case NOT_EQUAL -> found != expected;
+            case GREATER -> found > expected;
+            default -> found < expected;
         };
     }
 
-    private CompactionResponse compact(long revision) throws Refused {
-        if (revision <= compacted) {
-            throw new Refused(KvError.COMPACTED);
+    private CompactionResponse compact(long revision) throws RejectedException {
+        if (revision <= compactedRevision) {
+            throw new RejectedException(KvError.COMPACTED);
         }
         if (revision > revision()) {
-            throw new Refused(KvError.FUTURE_REVISION);
+            throw new RejectedException(KvError.FUTURE_REVISION);
         }
-        compacted = revision;
+        compactedRevision = revision;
         return CompactionResponse.newBuilder().setHeader(header(revision())).build();
     }
 
     private static RangeResponse range(RangeRequest range, NavigableMap<String, KeyValue> content, long revision) {
-        var found = select(
+        var found = selectRange(
                 content, range.getKey().toStringUtf8(), range.getRangeEnd().toStringUtf8());
         RangeResponse.Builder response =
                 RangeResponse.newBuilder().setHeader(header(revision)).setCount(found.size());
@@ -376,7 +378,7 @@ final class StoreModel {
         return response.build();
     }
 
-    private static NavigableMap<String, KeyValue> select(
+    private static NavigableMap<String, KeyValue> selectRange(
             NavigableMap<String, KeyValue> content, String key, String end) {
         if (end.isEmpty()) {
             return content.subMap(key, true, key, true);

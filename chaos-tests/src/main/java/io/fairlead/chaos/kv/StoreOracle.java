@@ -39,27 +39,27 @@ final class StoreOracle {
     /** The revision of the first change. An empty store is at revision 1. */
     private static final long FIRST_CHANGE = 2;
 
-    private record Effect(long index, Answer answer) {}
+    private record Effect(long index, StoreResult result) {}
 
     private record State(long revision, long compacted) {}
 
     private final StoreModel model = new StoreModel();
-    private final Map<Long, Message> asked = new HashMap<>();
+    private final Map<Long, Message> requests = new HashMap<>();
     private final Map<Long, Effect> effects = new HashMap<>();
     private final TreeMap<Long, State> states = new TreeMap<>();
     private final Map<State, Long> hashes = new HashMap<>();
-    private final Set<Long> refused = new HashSet<>();
-    /** For each lease grant, the {@link #fastestTime} before which it must not expire. */
+    private final Set<Long> rejected = new HashSet<>();
+    /** For each lease grant, the {@link #fastestClockTime} before which it must not expire. */
     private final Map<Long, Long> promises = new HashMap<>();
 
-    private final Map<Long, Long> ended = new HashMap<>();
+    private final Map<Long, Long> expiryTimes = new HashMap<>();
     private @Nullable SimCluster<?> cluster;
 
     StoreOracle() {
-        states.put(0L, new State(model.revision(), model.compacted()));
+        states.put(0L, new State(model.revision(), model.compactedRevision()));
     }
 
-    void watch(SimCluster<?> watched) {
+    void attachTo(SimCluster<?> watched) {
         cluster = watched;
     }
 
@@ -68,64 +68,70 @@ final class StoreOracle {
     }
 
     /** Records a request that a client is about to send, and returns its serial number. */
-    long ask(Message request) {
-        long serial = asked.size() + 1L;
-        asked.put(serial, request);
+    long recordRequest(Message request) {
+        long serial = requests.size() + 1L;
+        requests.put(serial, request);
         return serial;
     }
 
     // Checks of the members' stores
 
     /** Checks the result of a command that a member has applied. */
-    void applied(long member, Command command, KvResult result) {
-        long asker = Requests.serialOf(command.payload());
-        long serial = asker == 0 ? -command.index() : asker;
-        Message request = asker == 0 ? Requests.decisionIn(command.payload()) : asked.get(serial);
-        if (request == null || refused.contains(serial)) {
+    void checkApplied(long member, Command command, KvResult result) {
+        long clientSerial = RequestGenerator.serialOf(command.payload());
+        long serial = clientSerial == 0 ? -command.index() : clientSerial;
+        Message request =
+                clientSerial == 0 ? RequestGenerator.parseLeaderCommand(command.payload()) : requests.get(serial);
+        if (request == null || rejected.contains(serial)) {
             fail("S2", "commands take effect once", "command " + serial + " at " + command.index() + " was rejected");
             return;
         }
         Effect effect = effects.get(serial);
         if (effect == null && command.index() > states.lastKey()) {
             if (request instanceof ExpireLeasesRequest expiry && expiry.getTerm() == command.term()) {
-                expiry.getIDsList().forEach(this::expires);
+                expiry.getIDsList().forEach(this::checkExpiry);
             }
             effect = new Effect(command.index(), model.execute(request, command.term()));
             effects.put(serial, effect);
-            states.put(command.index(), new State(model.revision(), model.compacted()));
+            states.put(command.index(), new State(model.revision(), model.compactedRevision()));
         }
         if (effect == null || effect.index != command.index()) {
             fail("S2", "commands take effect once", "command " + serial + " at " + command.index() + ", " + effect);
             return;
         }
-        same(member, "command " + serial, request, Answer.of(result, Requests.responseTo(request)), effect.answer);
+        checkSameResult(
+                member,
+                "command " + serial,
+                request,
+                StoreResult.of(result, RequestGenerator.emptyResponseFor(request)),
+                effect.result);
     }
 
     /**
      * A clock that no member's clock outruns. It includes the jumps of monotonic clocks: a member cannot tell a short jump from time
      * that has passed, so a jump shortens a lease by its length.
      */
-    long fastestTime() {
+    long fastestClockTime() {
         SimCluster<?> watched = Objects.requireNonNull(cluster);
         long jumped = watched.members().values().stream()
-                .mapToLong(member -> member.clock().jumpedNanos(LONGEST_UNNOTICED_JUMP))
+                .mapToLong(member -> member.clock().totalJumpNanos(LONGEST_UNNOTICED_JUMP))
                 .sum();
         return (long) (watched.scheduler().now() * FASTEST_CLOCK) + jumped;
     }
 
     /**
-     * Records an acknowledged lease renewal. The lease must live for {@code seconds} from the {@link #fastestTime} at
+     * Records an acknowledged lease renewal. The lease must live for {@code seconds} from the {@link #fastestClockTime} at
      * which the renewal was sent.
      */
-    void promised(long lease, long grant, long asked, long seconds) {
-        long until = asked + seconds * 1_000_000_000;
+    void recordRenewal(long lease, long grant, long sentAt, long seconds) {
+        long until = sentAt + seconds * 1_000_000_000;
         promises.merge(grant, until, Math::max);
-        long present = model.grantOf(lease);
-        if (grant != 0 && present != grant && (present != 0 || !ended.containsKey(grant))) {
+        long present = model.grantNumberOf(lease);
+        if (grant != 0 && present != grant && (present != 0 || !expiryTimes.containsKey(grant))) {
             return; // The lease was revoked or granted again, so the response may refer to the new lease.
         }
-        Long end = ended.get(grant);
-        if (end != null && end < until && end > asked) {
+        Long end = expiryTimes.get(grant);
+        if (end != null && end < until && end > sentAt) {
             fail(
                     "S7",
                     "a renewed lease does not expire early",
@@ -133,14 +139,14 @@ final class StoreOracle {
         }
     }
 
-    private void expires(long lease) {
+    private void checkExpiry(long lease) {
         SimCluster<?> watched = cluster;
-        long grant = model.grantOf(lease);
+        long grant = model.grantNumberOf(lease);
         if (watched == null || grant == 0) {
             return;
         }
-        long now = fastestTime();
-        ended.put(grant, now);
+        long now = fastestClockTime();
+        expiryTimes.put(grant, now);
         if (promises.getOrDefault(grant, 0L) > now) {
             fail(
                     "S7",
@@ -153,7 +159,7 @@ final class StoreOracle {
      * Checks that a store reflects exactly the log up to {@code index}, for example after a restart or a snapshot
      * restore.
      */
-    void hasApplied(long member, long index, long revision, long compacted) {
+    void checkRecoveredState(long member, long index, long revision, long compacted) {
         State found = new State(revision, compacted);
         State expected = states.floorEntry(index).getValue();
         if (!found.equals(expected)) {
@@ -165,7 +171,7 @@ final class StoreOracle {
     }
 
     /** Checks that all members with the same compacted revision have the same hash at a revision. */
-    void hashed(long member, long revision, long compacted, long hash) {
+    void checkHash(long member, long revision, long compacted, long hash) {
         Long other = hashes.putIfAbsent(new State(revision, compacted), hash);
         if (other != null && other != hash) {
             fail(
@@ -179,17 +185,17 @@ final class StoreOracle {
     // Checks of the clients' results
 
     /** Records that a write was rejected, and so must never take effect. */
-    void refused(long serial) {
-        refused.add(serial);
+    void recordRejection(long serial) {
+        rejected.add(serial);
         if (effects.containsKey(serial)) {
             fail("S2", "commands take effect once", "command " + serial + " was rejected but is in the log");
         }
     }
 
     /** Checks the result of an acknowledged write, and returns its log index. */
-    long answered(long member, long serial, KvResult result, long floor) {
+    long checkWrite(long member, long serial, KvResult result, long floor) {
         Effect effect = effects.get(serial);
-        Message request = asked.get(serial);
+        Message request = requests.get(serial);
         if (effect == null || request == null || effect.index <= floor) {
             fail(
                     "S3",
@@ -198,7 +204,12 @@ final class StoreOracle {
                             + ", but index " + floor + " was acknowledged before it was sent");
             return floor;
         }
-        same(member, "command " + serial, request, Answer.of(result, Requests.responseTo(request)), effect.answer);
+        checkSameResult(
+                member,
+                "command " + serial,
+                request,
+                StoreResult.of(result, RequestGenerator.emptyResponseFor(request)),
+                effect.result);
         return effect.index;
     }
 
@@ -207,12 +218,12 @@ final class StoreOracle {
      *
      * @param floor the lowest revision that the read may show
      */
-    void read(long member, RangeRequest range, KvResult result, long floor) {
+    void checkRead(long member, RangeRequest range, KvResult result, long floor) {
         if (result.isError()) {
-            boolean right = result.error() == KvError.FUTURE_REVISION
+            boolean isValid = result.error() == KvError.FUTURE_REVISION
                     ? range.getRevision() > floor
-                    : result.error() == KvError.COMPACTED && range.getRevision() < model.compacted();
-            if (!right) {
+                    : result.error() == KvError.COMPACTED && range.getRevision() < model.compactedRevision();
+            if (!isValid) {
                 fail("S1", "results match the model", "member " + member + " answers " + range + " " + result);
             }
         } else if (result.revision() < floor || result.revision() > model.revision()) {
@@ -222,15 +233,15 @@ final class StoreOracle {
                     "member " + member + " answers a read at revision " + result.revision() + ", when revision " + floor
                             + " had been seen");
         } else {
-            Answer found = Answer.of(result, RangeResponse.getDefaultInstance());
-            same(member, "a read", range, found, model.read(range, result.revision()));
+            StoreResult found = StoreResult.of(result, RangeResponse.getDefaultInstance());
+            checkSameResult(member, "a read", range, found, model.read(range, result.revision()));
         }
     }
 
     /** Checks the events that a member returned for the revisions from {@code from} up to the result's revision. */
-    void watched(long member, long from, List<Event> events, KvResult result, long compacted) {
+    void checkPolledEvents(long member, long from, List<Event> events, KvResult result, long compacted) {
         if (result.isError()) {
-            if (result.error() != KvError.COMPACTED || from >= model.compacted()) {
+            if (result.error() != KvError.COMPACTED || from >= model.compactedRevision()) {
                 fail(
                         "S6",
                         "watchers miss nothing",
@@ -268,13 +279,13 @@ final class StoreOracle {
      * Checks the events delivered to a watch on all keys that expects revision {@code from} next. Returns the revision
      * that it expects after them.
      */
-    long told(long member, long from, List<Event> events) {
+    long checkStreamedEvents(long member, long from, List<Event> events) {
         long revision = Math.max(FIRST_CHANGE, from);
         int next = 0;
         while (next < events.size()) {
             List<Event> expected = revision > model.revision() ? List.of() : model.changesOf(revision);
             List<Event> found = events.subList(next, Math.min(events.size(), next + expected.size()));
-            if (expected.isEmpty() || !isAlike(expected, found, revision)) {
+            if (expected.isEmpty() || !eventsMatch(expected, found, revision)) {
                 fail(
                         "S6",
                         "watchers miss nothing",
@@ -291,12 +302,12 @@ final class StoreOracle {
      * Returns whether two event lists match. A key's previous version may be missing, because it was not requested or
      * was compacted.
      */
-    private static boolean isAlike(List<Event> expected, List<Event> found, long revision) {
+    private static boolean eventsMatch(List<Event> expected, List<Event> found, long revision) {
         for (int i = 0; i < expected.size(); i++) {
-            Event wanted = expected.get(i);
+            Event expectedEvent = expected.get(i);
             if (i >= found.size()
-                    || !(wanted.equals(found.get(i))
-                            || wanted.toBuilder().clearPrevKv().build().equals(found.get(i)))) {
+                    || !(expectedEvent.equals(found.get(i))
+                            || expectedEvent.toBuilder().clearPrevKv().build().equals(found.get(i)))) {
                 return false;
             }
         }
@@ -304,8 +315,8 @@ final class StoreOracle {
     }
 
     /** Checks that a watch was cancelled for compaction only if its next revision really was compacted. */
-    void overtaken(long member, long next, long compacted) {
-        if (next >= compacted || compacted > model.compacted()) {
+    void checkWatchCompacted(long member, long next, long compacted) {
+        if (next >= compacted || compacted > model.compactedRevision()) {
             fail(
                     "S6",
                     "watchers miss nothing",
@@ -314,20 +325,21 @@ final class StoreOracle {
         }
     }
 
-    private void same(long member, String what, Message request, Answer found, Answer expected) {
+    private void checkSameResult(
+            long member, String description, Message request, StoreResult found, StoreResult expected) {
         if (!found.equals(expected)) {
             fail(
                     "S1",
                     "results match the model",
-                    "member " + member + " answers " + what + ", " + Answer.of(request) + ", with " + found + ", not "
-                            + expected);
+                    "member " + member + " answers " + description + ", " + StoreResult.of(request) + ", with " + found
+                            + ", not " + expected);
         }
     }
 
-    void fail(String id, String rule, String what) {
+    void fail(String id, String rule, String description) {
         SimCluster<?> watched = cluster;
         if (watched != null) {
-            watched.failed(new SafetyViolation(id, rule, what));
+            watched.reportFailure(new SafetyViolation(id, rule, description));
         }
     }
 }

@@ -20,7 +20,7 @@ public final class StoreSimulation {
      * S7, a renewed lease expired early.
      */
     public static SimulationResult run(Scenario scenario, boolean echo) {
-        try (Stores stores = new Stores(scenario.seed())) {
+        try (ModelledStoreFactory stores = new ModelledStoreFactory(scenario.seed())) {
             return Simulation.run(scenario, stores.subject(scenario.load()), echo);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create or delete the directory for the stores", e);

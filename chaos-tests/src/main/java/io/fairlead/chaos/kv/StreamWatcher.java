@@ -21,90 +21,90 @@ import org.jspecify.annotations.Nullable;
 final class StreamWatcher {
     private static final long LABEL = 14;
     /** The revision of an empty store. This revision has no events. */
-    private static final long EMPTY = 1;
+    private static final long EMPTY_REVISION = 1;
 
-    private static final double MEAN_STAY = 800e6;
-    private static final double STALLS = 0.3;
+    private static final double MEAN_MOVE_INTERVAL = 800e6;
+    private static final double STALL_PROBABILITY = 0.3;
 
     private final SimCluster<KvResult> cluster;
-    private final Services services;
+    private final MemberServices services;
     private final StoreOracle oracle;
-    private final Supplier<@Nullable SimMember<KvResult>> anyMember;
+    private final Supplier<@Nullable SimMember<KvResult>> randomMember;
     private final Randomness random;
     private long next = 1;
-    private @Nullable Stay stay;
+    private @Nullable Connection connection;
 
     StreamWatcher(
             SimCluster<KvResult> cluster,
-            Services services,
+            MemberServices services,
             StoreOracle oracle,
-            Supplier<@Nullable SimMember<KvResult>> anyMember,
+            Supplier<@Nullable SimMember<KvResult>> randomMember,
             int number) {
         this.cluster = cluster;
         this.services = services;
         this.oracle = oracle;
-        this.anyMember = anyMember;
+        this.randomMember = randomMember;
         random = Randomness.of(cluster.seed(), "stream watcher", number);
     }
 
     /** Schedules the watcher's next move to another member. Moves repeat until the run ends. */
     void start() {
-        cluster.scheduler().after(random.exponential(MEAN_STAY), LABEL, this::move);
+        cluster.scheduler().scheduleAfter(random.exponential(MEAN_MOVE_INTERVAL), LABEL, this::stallOrReconnect);
     }
 
-    private void move() {
+    private void stallOrReconnect() {
         start();
-        Stay present = stay;
-        if (present != null && present.isStalled) {
-            present.isStalled = false;
-            if (present.isHeard()) {
-                present.stream.resume();
+        Connection current = connection;
+        if (current != null && current.isStalled) {
+            current.isStalled = false;
+            if (current.isConnected()) {
+                current.stream.resume();
             }
             return;
         }
-        if (present != null && random.chance(STALLS)) {
-            present.isStalled = true;
+        if (current != null && random.chance(STALL_PROBABILITY)) {
+            current.isStalled = true;
             return;
         }
-        if (present != null && present.isHeard()) {
-            present.stream.close();
+        if (current != null && current.isConnected()) {
+            current.stream.close();
         }
-        stay = null;
-        SimMember<KvResult> member = anyMember.get();
+        connection = null;
+        SimMember<KvResult> member = randomMember.get();
         if (member != null && services.isRunning(member)) {
-            stay = new Stay(member);
+            connection = new Connection(member);
         }
     }
 
     /** Returns true if the watcher has received all events of the model, or is disconnected or stalled. */
     boolean isUpToDate() {
-        Stay present = stay;
-        return present == null
-                || !present.isHeard()
-                || present.isStalled
+        Connection current = connection;
+        return current == null
+                || !current.isConnected()
+                || current.isStalled
                 || next > oracle.model().revision()
-                || oracle.model().revision() == EMPTY;
+                || oracle.model().revision() == EMPTY_REVISION;
     }
 
     /** A watch stream to one process run of a member. */
-    private final class Stay implements WatchListener {
+    private final class Connection implements WatchListener {
         private final SimMember<KvResult> member;
-        private final int life;
+        private final int processRun;
         private final WatchStream stream;
         private boolean isStalled;
 
-        Stay(SimMember<KvResult> member) {
+        Connection(SimMember<KvResult> member) {
             this.member = member;
-            this.life = member.life();
+            this.processRun = member.processRun();
             this.stream = ((ModelledStore) java.util.Objects.requireNonNull(member.machine()))
-                    .real()
+                    .delegate()
                     .watches()
                     .open(this);
             stream.create(new WatchSpec(KeyRange.all(), next, random.chance(0.5), true, true, 0, false));
         }
 
-        boolean isHeard() {
-            return member.life() == life && member.isUp() && stay == this;
+        boolean isConnected() {
+            return member.processRun() == processRun && member.isUp() && connection == this;
         }
 
         @Override
@@ -122,17 +122,17 @@ final class StreamWatcher {
 
         @Override
         public void changed(long watchId, WatchEvents events) {
-            if (isHeard()) {
-                next = oracle.told(member.id(), next, events.events());
+            if (isConnected()) {
+                next = oracle.checkStreamedEvents(member.id(), next, events.events());
             }
         }
 
         @Override
         public void compacted(long watchId, long compactedRevision) {
-            if (isHeard()) {
-                oracle.overtaken(member.id(), next, compactedRevision);
+            if (isConnected()) {
+                oracle.checkWatchCompacted(member.id(), next, compactedRevision);
                 next = compactedRevision;
-                stay = null;
+                connection = null;
             }
         }
 

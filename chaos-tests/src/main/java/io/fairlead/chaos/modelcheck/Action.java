@@ -5,13 +5,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A possible transition from a {@link World}.
+ * A possible transition from a {@link ClusterState}.
  *
  * @param member the affected member
- * @param which the index of the in-flight message or, for a crash, the number of pending writes that survive
+ * @param argument the index of the in-flight message or, for a crash, the number of pending writes that survive
  * @param message the message that is delivered or dropped
  */
-record Action(Kind kind, long member, int which, @Nullable RaftMessage message) {
+record Action(
+        Kind kind, long member, int argument, @Nullable RaftMessage message) {
     enum Kind {
         DELIVER,
         DUPLICATE,
@@ -28,7 +29,9 @@ record Action(Kind kind, long member, int which, @Nullable RaftMessage message) 
 
     @Override
     public String toString() {
-        String what = kind.name().toLowerCase(Locale.ROOT) + " " + member;
-        return message != null ? what + ": " + message : which > 0 ? what + ", one write survives" : what;
+        String description = kind.name().toLowerCase(Locale.ROOT) + " " + member;
+        return message != null
+                ? description + ": " + message
+                : argument > 0 ? description + ", one write survives" : description;
     }
 }

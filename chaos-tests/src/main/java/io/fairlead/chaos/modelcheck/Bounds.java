@@ -10,7 +10,7 @@ package io.fairlead.chaos.modelcheck;
  */
 public record Bounds(int voters, int spares, int messages, long left) {
     private static final int BITS = 4;
-    private static final int MOST = (1 << BITS) - 1;
+    private static final int MAX_BUDGET = (1 << BITS) - 1;
 
     /** The events whose number is limited. Deliveries, completed writes and restarts are unlimited. */
     public enum Event {
@@ -37,27 +37,27 @@ public record Bounds(int voters, int spares, int messages, long left) {
 
     /** Returns a copy that allows an event the given number of times, at most 15. */
     public Bounds with(Event event, int times) {
-        if (times < 0 || times > MOST) {
-            throw new IllegalArgumentException(event + " may happen 0 to " + MOST + " times, not " + times);
+        if (times < 0 || times > MAX_BUDGET) {
+            throw new IllegalArgumentException(event + " may happen 0 to " + MAX_BUDGET + " times, not " + times);
         }
-        long cleared = left & ~((long) MOST << shift(event));
-        return new Bounds(voters, spares, messages, cleared | (long) times << shift(event));
+        long cleared = left & ~((long) MAX_BUDGET << bitOffset(event));
+        return new Bounds(voters, spares, messages, cleared | (long) times << bitOffset(event));
     }
 
-    int left(Event event) {
-        return (int) (left >>> shift(event)) & MOST;
+    int remainingBudget(Event event) {
+        return (int) (left >>> bitOffset(event)) & MAX_BUDGET;
     }
 
-    boolean allow(Event event) {
-        return left(event) > 0;
+    boolean hasBudgetFor(Event event) {
+        return remainingBudget(event) > 0;
     }
 
-    Bounds spend(Event event) {
-        return with(event, left(event) - 1);
+    Bounds spendBudget(Event event) {
+        return with(event, remainingBudget(event) - 1);
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is never stored outside this process.
-    private static int shift(Event event) {
+    private static int bitOffset(Event event) {
         return event.ordinal() * BITS;
     }
 
@@ -68,11 +68,11 @@ public record Bounds(int voters, int spares, int messages, long left) {
             text.append(" and ").append(spares).append(" spares");
         }
         for (Event event : Event.values()) {
-            if (allow(event)) {
+            if (hasBudgetFor(event)) {
                 text.append(", ")
                         .append(event.name().toLowerCase(java.util.Locale.ROOT))
                         .append(' ')
-                        .append(left(event));
+                        .append(remainingBudget(event));
             }
         }
         return text.append(", at most ")

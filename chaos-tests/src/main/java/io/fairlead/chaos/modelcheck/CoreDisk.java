@@ -1,8 +1,8 @@
 package io.fairlead.chaos.modelcheck;
 
 import io.fairlead.raft.core.PersistBatch;
-import io.fairlead.raft.core.Restored;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -47,8 +47,8 @@ public final class CoreDisk {
             entries.subList(Math.min(kept, entries.size()), entries.size()).clear();
         }
         for (Entry entry : batch.entries()) {
-            if (entry.index() != last().index() + 1) {
-                throw new AssertionError("entry " + entry + " is written after " + last());
+            if (entry.index() != lastEntryId().index() + 1) {
+                throw new AssertionError("entry " + entry + " is written after " + lastEntryId());
             }
             entries.add(entry);
         }
@@ -58,33 +58,33 @@ public final class CoreDisk {
         }
     }
 
-    void publish(SnapshotMeta published) {
+    void publishSnapshot(SnapshotMeta published) {
         snapshot = published;
     }
 
     /** Drops the entries up to {@code index}. */
     void compactTo(long index) {
-        EntryId id = id(index);
+        EntryId id = entryIdAt(index);
         entries.subList(0, (int) (index - beforeFirst.index())).clear();
         beforeFirst = id;
     }
 
-    EntryId last() {
+    EntryId lastEntryId() {
         return entries.isEmpty() ? beforeFirst : entries.get(entries.size() - 1).id();
     }
 
-    EntryId id(long index) {
+    EntryId entryIdAt(long index) {
         return index == beforeFirst.index()
                 ? beforeFirst
                 : entries.get((int) (index - beforeFirst.index() - 1)).id();
     }
 
     /** Returns whether an entry is in the log or is covered by the snapshot. */
-    boolean holds(EntryId id) {
+    boolean containsEntry(EntryId id) {
         SnapshotMeta known = snapshot;
         return (known != null && id.index() <= known.lastIncluded().index())
                 || id.index() <= beforeFirst.index()
-                || (id.index() <= last().index() && id(id.index()).equals(id));
+                || (id.index() <= lastEntryId().index() && entryIdAt(id.index()).equals(id));
     }
 
     HardState hardState() {
@@ -97,15 +97,15 @@ public final class CoreDisk {
 
     List<Entry> read(long from, long to) {
         List<Entry> found = new ArrayList<>();
-        for (long index = from; index < to && index <= last().index() && from > beforeFirst.index(); index++) {
+        for (long index = from; index < to && index <= lastEntryId().index() && from > beforeFirst.index(); index++) {
             found.add(entries.get((int) (index - beforeFirst.index() - 1)));
         }
         return found;
     }
 
-    Restored restored() {
+    RestoredState recoverState() {
         List<EntryId> terms = new ArrayList<>();
-        List<ConfigurationAt> configurations = new ArrayList<>(List.of(base()));
+        List<ConfigurationAt> configurations = new ArrayList<>(List.of(baseConfiguration()));
         for (Entry entry : entries) {
             if (terms.isEmpty() || terms.get(terms.size() - 1).term() != entry.term()) {
                 terms.add(entry.id());
@@ -116,11 +116,11 @@ public final class CoreDisk {
         }
         SnapshotMeta known = snapshot;
         long applied = known == null ? 0 : known.lastIncluded().index();
-        boolean fresh = hardState.equals(HardState.INITIAL) && last().equals(EntryId.ZERO);
-        return new Restored(
+        boolean fresh = hardState.equals(HardState.INITIAL) && lastEntryId().equals(EntryId.ZERO);
+        return new RestoredState(
                 hardState,
                 beforeFirst,
-                last(),
+                lastEntryId(),
                 terms,
                 configurations,
                 List.copyOf(entries),
@@ -129,7 +129,7 @@ public final class CoreDisk {
                 fresh);
     }
 
-    private ConfigurationAt base() {
+    private ConfigurationAt baseConfiguration() {
         SnapshotMeta known = snapshot;
         return known == null
                 ? new ConfigurationAt(EntryId.ZERO, initial)

@@ -30,7 +30,7 @@ public final class CoreMember implements Outbox {
 
     private final CoreDisk disk;
     private final RaftServer server;
-    private final ArrayDeque<PersistBatch> writing = new ArrayDeque<>();
+    private final ArrayDeque<PersistBatch> pendingWrites = new ArrayDeque<>();
     private final List<Entry> applying = new ArrayList<>();
     private List<RaftMessage> sent = new ArrayList<>();
     private final Consumer<String> events;
@@ -45,7 +45,7 @@ public final class CoreMember implements Outbox {
     CoreMember(long id, CoreDisk disk, ServerSettings settings, long now, Consumer<String> events) {
         this.disk = disk;
         this.events = events;
-        this.server = new RaftServer(settings, disk.restored(), id, now, this);
+        this.server = new RaftServer(settings, disk.recoverState(), id, now, this);
         SnapshotMeta snapshot = disk.snapshot();
         if (snapshot != null) {
             server.onSnapshotAvailable(snapshot, now);
@@ -78,15 +78,15 @@ public final class CoreMember implements Outbox {
 
     /** Syncs the oldest pending write, and sends the messages that waited for it. */
     void persist(long now) {
-        PersistBatch batch = writing.remove();
+        PersistBatch batch = pendingWrites.remove();
         disk.write(batch);
-        sent.addAll(batch.afterwards());
+        sent.addAll(batch.messagesAfterSync());
         step(now, core -> core.onPersisted(batch.number(), now));
     }
 
     /** Syncs the oldest pending write without notifying the core, as in a crash right after a sync. */
-    void writeUnnoticed() {
-        disk.write(writing.remove());
+    void persistWithoutNotifying() {
+        disk.write(pendingWrites.remove());
     }
 
     /** Completes the transfer of the offered snapshot, and installs it. */
@@ -109,7 +109,7 @@ public final class CoreMember implements Outbox {
                 server.configurationAt(last.index()).id().index(),
                 0,
                 0);
-        disk.publish(snapshot);
+        disk.publishSnapshot(snapshot);
         disk.compactTo(last.index());
         step(now, core -> {
             core.onSnapshotAvailable(snapshot, now);
@@ -130,20 +130,20 @@ public final class CoreMember implements Outbox {
         return disk;
     }
 
-    int writing() {
-        return writing.size();
+    int pendingWriteCount() {
+        return pendingWrites.size();
     }
 
-    ArrayDeque<PersistBatch> batches() {
-        return writing;
+    ArrayDeque<PersistBatch> pendingBatches() {
+        return pendingWrites;
     }
 
-    boolean isFetching() {
+    boolean isFetchingSnapshot() {
         return fetching != null;
     }
 
     /** Removes and returns the messages sent since the last call. */
-    List<RaftMessage> takeSent() {
+    List<RaftMessage> drainSentMessages() {
         List<RaftMessage> taken = sent;
         sent = new ArrayList<>();
         return taken;
@@ -156,7 +156,7 @@ public final class CoreMember implements Outbox {
 
     @Override
     public void persist(PersistBatch batch) {
-        writing.add(batch);
+        pendingWrites.add(batch);
     }
 
     @Override
@@ -172,22 +172,22 @@ public final class CoreMember implements Outbox {
     }
 
     @Override
-    public void readReady(long readId, long index) {
+    public void onReadReady(long readId, long index) {
         events.accept("read " + readId + " may be served from index " + index);
     }
 
     @Override
-    public void readRefused(long readId, Refusal refusal) {
+    public void onReadRejected(long readId, Refusal refusal) {
         events.accept("read " + readId + " refused: " + refusal);
     }
 
     @Override
-    public void proposalRefused(long source, long sequence, Refusal refusal) {
+    public void onProposalRejected(long source, long sequence, Refusal refusal) {
         events.accept("proposal " + sequence + " refused: " + refusal);
     }
 
     @Override
-    public void snapshotNeeded(long peer, long atLeast) {
+    public void requestSnapshot(long peer, long atLeast) {
         events.accept("needs a snapshot for " + peer);
     }
 
@@ -199,35 +199,35 @@ public final class CoreMember implements Outbox {
 
     @Override
     public void installSnapshot(SnapshotMeta snapshot) {
-        disk.publish(snapshot);
+        disk.publishSnapshot(snapshot);
         events.accept("restores the snapshot at " + snapshot.lastIncluded());
         installing = snapshot;
     }
 
     @Override
-    public void repaired(String why) {
-        events.accept("is repaired: " + why);
+    public void onRepairFinished(String reason) {
+        events.accept("is repaired: " + reason);
     }
 
     @Override
-    public void foundersAwaited(SortedSet<Long> silent) {
-        events.accept("waits for " + silent + " to bootstrap the cluster");
+    public void onBootstrapWaiting(SortedSet<Long> unreachable) {
+        events.accept("waits for " + unreachable + " to bootstrap the cluster");
     }
 
     @Override
-    public void roleChanged(String role, long term, long leader, String why) {
-        events.accept("is " + role + " in term " + term + ": " + why);
+    public void onRoleChanged(String role, long term, long leader, String reason) {
+        events.accept("is " + role + " in term " + term + ": " + reason);
     }
 
     @Override
-    public void configurationChanged(Configuration configuration, EntryId at, boolean committed) {
+    public void onConfigurationChanged(Configuration configuration, EntryId at, boolean committed) {
         events.accept(
                 "configuration " + at + (committed ? " committed" : " in force") + ": " + describe(configuration));
     }
 
     @Override
-    public void changeEnded(long changeId, Refusal refusal, String why) {
-        events.accept("change " + changeId + " ended: " + refusal + ", " + why);
+    public void onChangeFinished(long changeId, Refusal refusal, String reason) {
+        events.accept("change " + changeId + " ended: " + refusal + ", " + reason);
     }
 
     static String describe(Configuration configuration) {

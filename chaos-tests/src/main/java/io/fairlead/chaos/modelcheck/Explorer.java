@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class Explorer {
     private final Bounds bounds;
     private final VisitedStates visited = new VisitedStates();
-    private final ArrayDeque<World> open = new ArrayDeque<>();
+    private final ArrayDeque<ClusterState> unexpanded = new ArrayDeque<>();
     private long steps;
 
     /**
@@ -31,7 +31,7 @@ public final class Explorer {
     static final class Violation extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        Violation(World.Path path, Throwable cause) {
+        Violation(ClusterState.Path path, Throwable cause) {
             super(cause + "\n  " + String.join("\n  ", path.steps()), cause);
         }
     }
@@ -43,26 +43,26 @@ public final class Explorer {
 
     /** Explores depth-first until all states are visited, {@code maxStates} is reached, or a property is violated. */
     public Result explore(long maxStates) {
-        World first = World.initial(bounds);
+        ClusterState first = ClusterState.initial(bounds);
         visited.add(first.fingerprint());
-        open.add(first);
+        unexpanded.add(first);
         try {
-            while (!open.isEmpty() && visited.size() < maxStates) {
-                expand(open.removeLast());
+            while (!unexpanded.isEmpty() && visited.size() < maxStates) {
+                expandState(unexpanded.removeLast());
             }
         } catch (Violation violation) {
             return new Result(visited.size(), steps, false, Optional.of(String.valueOf(violation.getMessage())));
         }
-        return new Result(visited.size(), steps, open.isEmpty(), Optional.empty());
+        return new Result(visited.size(), steps, unexpanded.isEmpty(), Optional.empty());
     }
 
-    private void expand(World world) {
-        List<Action> actions = world.actions();
+    private void expandState(ClusterState state) {
+        List<Action> actions = state.enabledActions();
         for (Action action : actions) {
-            World next = world.after(action);
+            ClusterState next = state.afterAction(action);
             steps++;
             if (visited.add(next.fingerprint())) {
-                open.addLast(next);
+                unexpanded.addLast(next);
             }
         }
     }

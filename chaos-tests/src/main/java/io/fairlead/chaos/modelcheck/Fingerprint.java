@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * overlooked.
  */
 final class Fingerprint {
-    private static final String OURS = "io.fairlead.";
+    private static final String PROJECT_PACKAGE = "io.fairlead.";
 
     /**
      * The names of the fields that are not hashed. Times are excluded because the model checker chooses when events
      * happen, and counters because they only reflect how a state was reached.
      */
-    private static final Set<String> LEFT_OUT = Set.of(
+    private static final Set<String> EXCLUDED_FIELDS = Set.of(
             "random",
             "deadline",
             "stickyUntil",
@@ -59,7 +59,7 @@ final class Fingerprint {
             "dispatcher");
 
     /** The server components that have several references. Each is hashed only once, through the server. */
-    private static final Set<String> PARTS_OF_SERVER = Set.of(
+    private static final Set<String> SHARED_COMPONENTS = Set.of(
             "RaftServer",
             "ReplicatedLog",
             "PersistentState",
@@ -123,7 +123,7 @@ final class Fingerprint {
             add(-3L);
         } else if (object.getClass().isArray()) {
             addArray(object);
-        } else if (object.getClass().getName().startsWith(OURS)) {
+        } else if (object.getClass().getName().startsWith(PROJECT_PACKAGE)) {
             addFields(object);
         } else {
             throw new IllegalArgumentException("no fingerprint is defined for " + object.getClass());
@@ -132,18 +132,18 @@ final class Fingerprint {
 
     private void addArray(Object array) {
         if (array instanceof Object[] objects) {
-            for (Object each : objects) {
-                if (each != null) {
-                    add(each);
+            for (Object element : objects) {
+                if (element != null) {
+                    add(element);
                 }
             }
         } else if (array instanceof long[] longs) {
-            for (long each : longs) {
-                add(each);
+            for (long element : longs) {
+                add(element);
             }
         } else if (array instanceof int[] ints) {
-            for (int each : ints) {
-                add((long) each);
+            for (int element : ints) {
+                add((long) element);
             }
         }
     }
@@ -170,13 +170,17 @@ final class Fingerprint {
 
     private static Field[] fieldsOf(Class<?> type) {
         List<Field> fields = new ArrayList<>();
-        for (Class<?> each = type; each != Object.class && each != Record.class; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
+        for (Class<?> element = type;
+                element != Object.class && element != Record.class;
+                element = element.getSuperclass()) {
+            for (Field field : element.getDeclaredFields()) {
                 String part = field.getType().getSimpleName();
-                boolean elsewhere = (PARTS_OF_SERVER.contains(part)
+                boolean hashedElsewhere = (SHARED_COMPONENTS.contains(part)
                                 && !type.getSimpleName().equals("RaftServer"))
                         || (part.equals("Leadership") && !type.getSimpleName().equals("Leader"));
-                if (!Modifier.isStatic(field.getModifiers()) && !LEFT_OUT.contains(field.getName()) && !elsewhere) {
+                if (!Modifier.isStatic(field.getModifiers())
+                        && !EXCLUDED_FIELDS.contains(field.getName())
+                        && !hashedElsewhere) {
                     field.setAccessible(true);
                     fields.add(field);
                 }

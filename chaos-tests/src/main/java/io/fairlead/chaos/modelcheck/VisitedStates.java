@@ -2,14 +2,14 @@ package io.fairlead.chaos.modelcheck;
 
 /** An open-addressing hash set of 64-bit state fingerprints. */
 final class VisitedStates {
-    private static final double FULL = 0.7;
+    private static final double MAX_LOAD_FACTOR = 0.7;
 
     private long[] table = new long[1 << 16];
     private long size;
 
     /** Adds a fingerprint, and returns whether it was new. */
     boolean add(long fingerprint) {
-        if (size > table.length * FULL) {
+        if (size > table.length * MAX_LOAD_FACTOR) {
             grow();
         }
         boolean added = put(table, fingerprint == 0 ? 1 : fingerprint);

@@ -29,11 +29,11 @@ public final class BugFile {
 
     private final List<Bug> bugs = new ArrayList<>();
     private final List<Edit> edits = new ArrayList<>();
-    private final StringBuilder was = new StringBuilder();
-    private final StringBuilder becomes = new StringBuilder();
+    private final StringBuilder original = new StringBuilder();
+    private final StringBuilder replacement = new StringBuilder();
     private String id = "";
-    private String what = "";
-    private String breaks = "";
+    private String description = "";
+    private String violatedRules = "";
     private String method = "";
     private Optional<String> profile = Optional.empty();
 
@@ -47,61 +47,61 @@ public final class BugFile {
     /** Reads the bugs in the given files, which are named without the {@code .bugs} extension. */
     public static List<Bug> read(List<String> names) {
         BugFile file = new BugFile();
-        names.forEach(name -> file.add("/mutants/" + name + ".bugs"));
+        names.forEach(name -> file.parseResource("/mutants/" + name + ".bugs"));
         return List.copyOf(file.bugs);
     }
 
-    private void add(String resource) {
+    private void parseResource(String resource) {
         try (InputStream in = BugFile.class.getResourceAsStream(resource)) {
             if (in == null) {
                 throw new IllegalStateException("resource not found: " + resource);
             }
-            new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(this::line);
+            new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(this::parseLine);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        endOfBug();
+        finishBug();
     }
 
-    private void line(String line) {
+    private void parseLine(String line) {
         String[] words = line.split(" ", 2);
         String rest = words.length < 2 ? "" : words[1];
         switch (words[0]) {
             case "bug" -> {
-                endOfBug();
+                finishBug();
                 id = rest.split(" ", 2)[0];
-                what = rest.split(" ", 2)[1];
+                description = rest.split(" ", 2)[1];
             }
-            case "breaks" -> breaks = rest;
+            case "breaks" -> violatedRules = rest;
             case "hunt" -> profile = Optional.of(rest);
             case "in" -> {
-                endOfEdit();
+                finishEdit();
                 method = rest;
             }
-            case "-" -> was.append(rest).append('\n');
-            case "+" -> becomes.append(rest).append('\n');
+            case "-" -> original.append(rest).append('\n');
+            case "+" -> replacement.append(rest).append('\n');
             case "", "#" -> {}
             default -> throw new IllegalStateException("bug " + id + ": invalid line '" + line + "'");
         }
     }
 
-    private void endOfEdit() {
+    private void finishEdit() {
         if (!method.isEmpty()) {
-            edits.add(new Edit(method, was.toString(), becomes.toString()));
+            edits.add(new Edit(method, original.toString(), replacement.toString()));
         }
         method = "";
-        was.setLength(0);
-        becomes.setLength(0);
+        original.setLength(0);
+        replacement.setLength(0);
     }
 
-    private void endOfBug() {
-        endOfEdit();
+    private void finishBug() {
+        finishEdit();
         if (!id.isEmpty()) {
-            bugs.add(new Bug(id, what, breaks, List.copyOf(edits), profile));
+            bugs.add(new Bug(id, description, violatedRules, List.copyOf(edits), profile));
         }
         edits.clear();
         id = "";
-        breaks = "";
+        violatedRules = "";
         profile = Optional.empty();
     }
 }

@@ -50,53 +50,56 @@ public final class ProductionSources {
     }
 
     /** Applies a bug's edits, and returns the changed source text by class name. */
-    public Map<String, String> with(Bug bug) {
+    public Map<String, String> applyBug(Bug bug) {
         Map<Path, String> changed = new TreeMap<>(Comparator.comparing(Path::toString));
         for (Bug.Edit edit : bug.edits()) {
-            Place place = find(bug, edit, changed);
-            String text = changed.getOrDefault(place.file, texts.getOrDefault(place.file, ""));
-            changed.put(place.file, text.substring(0, place.from) + edit.becomes() + text.substring(place.to));
+            SourceRange range = locateEdit(bug, edit, changed);
+            String text = changed.getOrDefault(range.file, texts.getOrDefault(range.file, ""));
+            changed.put(range.file, text.substring(0, range.from) + edit.replacement() + text.substring(range.to));
         }
         Map<String, String> byClass = new TreeMap<>();
-        changed.forEach((file, text) -> byClass.put(classOf(file), text));
+        changed.forEach((file, text) -> byClass.put(classNameOf(file), text));
         return byClass;
     }
 
-    private static String classOf(Path file) {
+    private static String classNameOf(Path file) {
         String path = file.toString();
         int from = path.lastIndexOf(PACKAGES.toString()) + PACKAGES.toString().length() + 1;
         return path.substring(from, path.length() - ".java".length()).replace(File.separatorChar, '.');
     }
 
-    private record Place(Path file, int from, int to) {}
+    private record SourceRange(Path file, int from, int to) {}
 
-    private Place find(Bug bug, Bug.Edit edit, Map<Path, String> changed) {
-        List<Place> places = new ArrayList<>();
-        Pattern wanted = inAnyLayout(edit.was());
-        texts.forEach((file, text) -> findIn(file, changed.getOrDefault(file, text), edit.method(), wanted, places));
-        if (places.size() != 1) {
+    private SourceRange locateEdit(Bug bug, Bug.Edit edit, Map<Path, String> changed) {
+        List<SourceRange> matches = new ArrayList<>();
+        Pattern pattern = whitespaceInsensitivePattern(edit.original());
+        texts.forEach(
+                (file, text) -> findInMethod(file, changed.getOrDefault(file, text), edit.method(), pattern, matches));
+        if (matches.size() != 1) {
             throw new AssertionError("bug " + bug.id() + " no longer matches the sources: method '" + edit.method()
-                    + "' must have exactly one occurrence, but has " + places.size() + " of:\n" + edit.was()
+                    + "' must have exactly one occurrence, but has " + matches.size() + " of:\n" + edit.original()
                     + "Update the bug in its .bugs file to match the current code.");
         }
-        return places.get(0);
+        return matches.get(0);
     }
 
-    private static void findIn(Path file, String text, String method, Pattern wanted, List<Place> places) {
+    private static void findInMethod(
+            Path file, String text, String method, Pattern pattern, List<SourceRange> matches) {
         Matcher name = Pattern.compile("\\b" + method + "\\s*\\(").matcher(text);
         while (name.find()) {
-            int afterParameters = matching(text, name.end() - 1, '(', ')') + 1;
+            int afterParameters = findClosingBracket(text, name.end() - 1, '(', ')') + 1;
             Matcher body = BODY.matcher(text).region(afterParameters, text.length());
             if (body.lookingAt()) {
-                Matcher found = wanted.matcher(text).region(body.end() - 1, matching(text, body.end() - 1, '{', '}'));
+                Matcher found = pattern.matcher(text)
+                        .region(body.end() - 1, findClosingBracket(text, body.end() - 1, '{', '}'));
                 while (found.find()) {
-                    places.add(new Place(file, found.start(), found.end()));
+                    matches.add(new SourceRange(file, found.start(), found.end()));
                 }
             }
         }
     }
 
-    private static int matching(String text, int from, char open, char close) {
+    private static int findClosingBracket(String text, int from, char open, char close) {
         int depth = 0;
         for (int i = from; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -108,7 +111,7 @@ public final class ProductionSources {
         return text.length() - 1;
     }
 
-    private static Pattern inAnyLayout(String snippet) {
+    private static Pattern whitespaceInsensitivePattern(String snippet) {
         StringBuilder regex = new StringBuilder();
         Matcher tokens = TOKEN.matcher(snippet);
         boolean afterWord = false;

@@ -20,50 +20,50 @@ public final class Cluster implements AutoCloseable {
     /** The name and password of the administrator. */
     public static final String ROOT = "root";
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final Plan plan;
+    private final ExperimentPlan plan;
     private final Optional<Tls> tls;
     private final List<Member> members = new ArrayList<>();
-    private final @Nullable Network network = SocketOwner.isKnown() ? new Network() : null;
+    private final @Nullable Network network = SocketOwner.isSupported() ? new Network() : null;
     private final Path directory;
-    private final List<Member> asides = new CopyOnWriteArrayList<>();
+    private final List<Member> standaloneMembers = new CopyOnWriteArrayList<>();
     private volatile String user = "";
-    private final Thread atExit = new Thread(this::abandon, "end-of-members");
+    private final Thread shutdownHook = new Thread(this::cleanUpOnExit, "end-of-members");
 
     /**
      * Creates the cluster without starting it.
      *
      * @param directory the directory for data and logs
      */
-    Cluster(Path directory, Plan plan) throws IOException, InterruptedException {
+    Cluster(Path directory, ExperimentPlan plan) throws IOException, InterruptedException {
         this.directory = directory;
         this.plan = plan;
         this.tls = plan.isSecure() ? Optional.of(Tls.create(directory)) : Optional.empty();
         for (int i = 1; i <= plan.members(); i++) {
             Member member = new Member("n" + i, directory, plan.program(), tls);
             if (network != null) {
-                member.advertise(network.lead(member));
+                member.advertisePeerPort(network.startProxyFor(member));
             }
             members.add(member);
         }
-        String founders =
+        String initialCluster =
                 members.stream().map(member -> member + "=" + member.peerUrl()).collect(Collectors.joining(","));
-        members.forEach(member -> member.belongsTo(founders));
-        Runtime.getRuntime().addShutdownHook(atExit);
+        members.forEach(member -> member.setInitialCluster(initialCluster));
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /**
      * Gives each member its own file system before the first start. Returns the reason if this machine cannot do that.
      */
     public Optional<String> useVolumes() throws IOException, InterruptedException {
-        Optional<String> obstacle = Volume.obstacle();
-        if (obstacle.isEmpty()) {
+        Optional<String> unsupportedReason = Volume.unsupportedReason();
+        if (unsupportedReason.isEmpty()) {
             for (Member member : members) {
                 member.useVolume();
             }
         }
-        return obstacle;
+        return unsupportedReason;
     }
 
     /** Starts every member that is not running. */
@@ -87,7 +87,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the members in random order. */
-    public List<Member> shuffled(RandomGenerator random) {
+    public List<Member> shuffledMembers(RandomGenerator random) {
         List<Member> all = new ArrayList<>(members);
         for (int i = all.size() - 1; i > 0; i--) {
             all.set(i, all.set(random.nextInt(i + 1), all.get(i)));
@@ -96,17 +96,17 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the fixed minority of members whose synced data a fault may destroy. */
-    public List<Member> expendable() {
+    public List<Member> expendableMembers() {
         return members.subList(0, (members.size() - 1) / 2);
     }
 
     /** Returns whether the members run on a JVM. */
-    public boolean isOnJava() {
+    public boolean runsOnJvm() {
         return plan.program().isJava();
     }
 
     /** Returns the build to upgrade the members to, or empty if they already start with it. */
-    public Optional<Program> upgrade() {
+    public Optional<Program> upgradeTarget() {
         return plan.program().equals(plan.upgrade()) ? Optional.empty() : Optional.of(plan.upgrade());
     }
 
@@ -119,8 +119,8 @@ public final class Cluster implements AutoCloseable {
             boolean leads = status.path("leader")
                     .asText("")
                     .equals(status.at("/header/member_id").asText("none"));
-            if (leads && term(status) > latest) {
-                latest = term(status);
+            if (leads && termOf(status) > latest) {
+                latest = termOf(status);
                 leader = Optional.of(member);
             }
         }
@@ -128,15 +128,15 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the highest term that any member reports. */
-    public long term() throws InterruptedException {
+    public long highestTerm() throws InterruptedException {
         long latest = 0;
         for (Member member : members) {
-            latest = Math.max(latest, term(member.status()));
+            latest = Math.max(latest, termOf(member.status()));
         }
         return latest;
     }
 
-    private static long term(JsonNode status) {
+    private static long termOf(JsonNode status) {
         return status.path("raftTerm").asLong();
     }
 
@@ -149,11 +149,12 @@ public final class Cluster implements AutoCloseable {
     public void awaitServing() throws InterruptedException {
         for (Member member : members) {
             Condition serves = () -> {
-                startWhoeverMightEnd(); // Restart the other members too, because this one may need them for a quorum.
+                restartAfterExpectedExits(); // Restart the other members too, because this one may need them for a
+                                             // quorum.
                 return member.isServing() || !member.isRunning();
             };
-            if (!serves.holdsWithin(PATIENCE)) {
-                throw new NotServingException(member + " did not become ready within " + PATIENCE.toSeconds() + " s");
+            if (!serves.awaitTrue(TIMEOUT)) {
+                throw new NotServingException(member + " did not become ready within " + TIMEOUT.toSeconds() + " s");
             }
             if (!member.isRunning()) {
                 throw new NotServingException(member + " exited unexpectedly");
@@ -161,9 +162,9 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private void startWhoeverMightEnd() throws IOException {
+    private void restartAfterExpectedExits() throws IOException {
         for (Member member : members) {
-            member.startIfItMightEnd();
+            member.restartAfterExpectedExit();
         }
     }
 
@@ -171,19 +172,19 @@ public final class Cluster implements AutoCloseable {
      * Restarts the members other than {@code excluded} that have exited because of a fault. Such an exit can come after
      * the fault is healed.
      */
-    public void startOthers(Member gone) throws IOException {
+    public void restartOtherMembers(Member excluded) throws IOException {
         for (Member member : members) {
-            if (member != gone) {
-                member.startIfItMightEnd();
+            if (member != excluded) {
+                member.restartAfterExpectedExit();
             }
         }
     }
 
     /** Checks that no member has exited unless a fault caused it. */
-    Verdict checkCollapses() {
+    Verdict checkNoUnexpectedExits() {
         List<String> ended = members.stream()
-                .filter(member -> member.collapses() > 0)
-                .map(member -> member + " exited unexpectedly, count: " + member.collapses())
+                .filter(member -> member.unexpectedExits() > 0)
+                .map(member -> member + " exited unexpectedly, count: " + member.unexpectedExits())
                 .toList();
         return ended.isEmpty() ? new Verdict.Linearizable(0) : new Verdict.NotLinearizable(String.join("; ", ended));
     }
@@ -192,19 +193,19 @@ public final class Cluster implements AutoCloseable {
      * Authenticates later JSON gateway requests as the given user, whose password equals the name. An empty name sends
      * no credentials.
      */
-    public void askAs(String name) {
+    public void authenticateAs(String name) {
         user = name;
-        members.forEach(member -> member.gateway().askAs(name));
+        members.forEach(member -> member.gateway().authenticateAs(name));
     }
 
     /** Enables authentication unless it is enabled, and makes all clients log in as {@value #ROOT}. */
     public void enableAuthentication() throws IOException, InterruptedException {
         if (user.isEmpty()) {
-            ask("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"root\"}");
-            ask("/v3/auth/role/add", "{\"name\":\"root\"}");
-            ask("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
-            ask("/v3/auth/enable", "{}");
-            askAs(ROOT);
+            postToAnyMember("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"root\"}");
+            postToAnyMember("/v3/auth/role/add", "{\"name\":\"root\"}");
+            postToAnyMember("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+            postToAnyMember("/v3/auth/enable", "{}");
+            authenticateAs(ROOT);
             awaitServing();
         }
     }
@@ -218,15 +219,15 @@ public final class Cluster implements AutoCloseable {
             }
         }
         return up.stream()
-                .anyMatch(one ->
-                        up.stream().filter(other -> areConnected(one, other)).count() > members.size() / 2);
+                .anyMatch(source ->
+                        up.stream().filter(other -> areConnected(source, other)).count() > members.size() / 2);
     }
 
-    private boolean areConnected(Member one, Member other) {
-        return one == other
+    private boolean areConnected(Member source, Member other) {
+        return source == other
                 || network == null
-                || !(network.link(one, other).isCut()
-                        || network.link(other, one).isCut());
+                || !(network.link(source, other).isCut()
+                        || network.link(other, source).isCut());
     }
 
     /** Returns the user that requests authenticate as, or an empty string if they send no credentials. */
@@ -238,10 +239,10 @@ public final class Cluster implements AutoCloseable {
      * Creates a separate single-member cluster. Its member is not in {@link #members()}, but is killed when this
      * cluster closes.
      */
-    public Member aside(String name) {
+    public Member createStandaloneMember(String name) {
         Member member = new Member(name, directory, plan.program(), tls);
-        member.belongsTo(member + "=" + member.peerUrl());
-        asides.add(member);
+        member.setInitialCluster(member + "=" + member.peerUrl());
+        standaloneMembers.add(member);
         return member;
     }
 
@@ -250,7 +251,7 @@ public final class Cluster implements AutoCloseable {
      *
      * @throws IOException the last failure, if no member succeeds
      */
-    public JsonNode ask(String path, String body) throws IOException, InterruptedException {
+    public JsonNode postToAnyMember(String path, String body) throws IOException, InterruptedException {
         IOException last = new IOException("there are no members");
         for (Member member : members) {
             try {
@@ -263,8 +264,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Kills the members and deletes their data when the JVM exits during a run. */
-    private void abandon() {
-        retireAll();
+    private void cleanUpOnExit() {
+        destroyAllMembers();
         try {
             Directories.delete(directory);
         } catch (IOException e) {
@@ -273,10 +274,11 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Kills all members permanently, and continues if the cleanup of one fails. */
-    private void retireAll() {
-        for (Member member : Stream.concat(members.stream(), asides.stream()).toList()) {
+    private void destroyAllMembers() {
+        for (Member member :
+                Stream.concat(members.stream(), standaloneMembers.stream()).toList()) {
             try {
-                member.retire();
+                member.destroy();
             } catch (IOException e) {
                 System.err.println(e.getMessage());
             } catch (InterruptedException e) {
@@ -287,12 +289,12 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        retireAll();
+        destroyAllMembers();
         if (network != null) {
             network.close();
         }
         try {
-            var unused = Runtime.getRuntime().removeShutdownHook(atExit);
+            var unused = Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
             // The JVM is shutting down. Block until it exits, so that failures caused by the shutdown hook are not
             // reported as bugs.

@@ -10,12 +10,12 @@ public interface Condition {
     long POLL_MILLIS = 50;
 
     /** Returns whether the condition is true. While polling, an {@link IOException} counts as false. */
-    boolean holds() throws IOException, InterruptedException;
+    boolean evaluate() throws IOException, InterruptedException;
 
     /** Polls the condition, and returns whether it became true before the timeout. */
-    default boolean holdsWithin(Duration time) throws InterruptedException {
-        long deadline = System.nanoTime() + time.toNanos();
-        while (!holdsNow()) {
+    default boolean awaitTrue(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!evaluateIgnoringErrors()) {
             if (System.nanoTime() > deadline) {
                 return false;
             }
@@ -24,9 +24,9 @@ public interface Condition {
         return true;
     }
 
-    private boolean holdsNow() throws InterruptedException {
+    private boolean evaluateIgnoringErrors() throws InterruptedException {
         try {
-            return holds();
+            return evaluate();
         } catch (IOException e) {
             return false;
         }

@@ -21,14 +21,14 @@ import java.util.concurrent.TimeUnit;
 /** One chaos test run: starts a cluster, injects and heals faults under client load, and checks the results. */
 public final class Experiment {
     /** The number of calls that must succeed before the first fault, as a baseline for the effect of faults. */
-    private static final int CALLS_BEFORE = 200;
+    private static final int WARM_UP_CALLS = 200;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration MIN_SLICE = Duration.ofMillis(100);
     private static final int MAX_SLICES = 600;
     private static final long MAJORITY_PROBE_MILLIS = 100;
 
-    private final Plan plan;
+    private final ExperimentPlan plan;
     private final Map<String, Workload> workloads;
     private final Map<String, Nemesis> nemeses;
     private final SplittableRandom random;
@@ -41,12 +41,12 @@ public final class Experiment {
      *
      * @param nemeses the fault injectors by name
      */
-    public Experiment(Plan plan, Workload workload, Map<String, Nemesis> nemeses) {
+    public Experiment(ExperimentPlan plan, Workload workload, Map<String, Nemesis> nemeses) {
         this(plan, Map.of("history", workload), nemeses);
     }
 
     /** An experiment in which several workloads, given by their names, run at the same time. */
-    public Experiment(Plan plan, Map<String, Workload> workloads, Map<String, Nemesis> nemeses) {
+    public Experiment(ExperimentPlan plan, Map<String, Workload> workloads, Map<String, Nemesis> nemeses) {
         this.plan = plan;
         this.workloads = new LinkedHashMap<>(workloads);
         this.nemeses = new LinkedHashMap<>(nemeses);
@@ -76,27 +76,27 @@ public final class Experiment {
                 return new Report(
                         newTimeline(), List.of(), skipped, 0, Map.of("fault injection", none), List.of(), directory);
             }
-            workloads.values().forEach(workload -> workload.arrange(cluster));
+            workloads.values().forEach(workload -> workload.configureMembers(cluster));
             cluster.startAll();
             cluster.awaitServing();
             if (plan.isSecure()) {
                 cluster.enableAuthentication();
             }
             Timeline timeline = newTimeline();
-            List<Running> all = new ArrayList<>();
+            List<ActiveWorkload> all = new ArrayList<>();
             try {
                 for (Map.Entry<String, Workload> each : workloads.entrySet()) {
                     Path file = directory.resolve((workloads.size() == 1 ? "history" : each.getKey()) + ".jsonl");
-                    all.add(new Running(each.getKey(), each.getValue(), new Journal(file, timeline)));
+                    all.add(new ActiveWorkload(each.getKey(), each.getValue(), new HistoryRecorder(file, timeline)));
                 }
-                report = observe(cluster, all, timeline, directory);
+                report = runAndCheck(cluster, all, timeline, directory);
             } finally {
-                for (Running each : all) {
-                    each.journal.close();
+                for (ActiveWorkload each : all) {
+                    each.recorder.close();
                 }
             }
         }
-        if (report.isRight()) {
+        if (report.allChecksPassed()) {
             Directories.delete(directory);
         }
         return report;
@@ -107,63 +107,65 @@ public final class Experiment {
         return new Timeline(slice.compareTo(MIN_SLICE) < 0 ? MIN_SLICE : slice);
     }
 
-    private Report observe(Cluster cluster, List<Running> all, Timeline timeline, Path directory) throws Exception {
-        long firstTerm = cluster.term();
-        for (Running each : all) {
-            each.workload.prepare(session(cluster, each.journal, 0));
+    private Report runAndCheck(Cluster cluster, List<ActiveWorkload> all, Timeline timeline, Path directory)
+            throws Exception {
+        long firstTerm = cluster.highestTerm();
+        for (ActiveWorkload each : all) {
+            each.workload.prepare(newSession(cluster, each.recorder, 0));
         }
-        List<Fault> faults = breakUnderLoad(cluster, all, timeline);
-        long elections = Math.max(firstTerm, cluster.term()) - firstTerm;
+        List<Fault> faults = injectFaultsUnderLoad(cluster, all, timeline);
+        long elections = Math.max(firstTerm, cluster.highestTerm()) - firstTerm;
         if (verdicts.isEmpty()) {
-            for (Running each : all) {
-                each.workload.finish(session(cluster, each.journal, 0));
+            for (ActiveWorkload each : all) {
+                each.workload.finish(newSession(cluster, each.recorder, 0));
             }
-            verdicts.put("all members have the same data", Agreement.check(cluster));
-            verdicts.put("no member exited unexpectedly", cluster.checkCollapses());
+            verdicts.put("all members have the same data", StoreHashChecker.check(cluster));
+            verdicts.put("no member exited unexpectedly", cluster.checkNoUnexpectedExits());
         }
         nemeses.values().forEach(nemesis -> verdicts.putAll(nemesis.verdicts()));
-        List<String> figures = new ArrayList<>();
-        for (Running each : all) {
-            verdicts.put(all.size() == 1 ? each.workload.checkName() : each.name, each.judge());
+        List<String> measurements = new ArrayList<>();
+        for (ActiveWorkload each : all) {
+            verdicts.put(all.size() == 1 ? each.workload.checkName() : each.name, each.checkHistory());
             if (all.size() > 1) {
-                figures.add(String.format(
+                measurements.add(String.format(
                         Locale.ROOT,
                         "%s: %,d calls succeeded, %,d failed",
                         each.name,
-                        each.journal.successes(),
-                        each.journal.failures()));
+                        each.recorder.successes(),
+                        each.recorder.failures()));
             }
-            figures.addAll(each.workload.figures());
+            measurements.addAll(each.workload.measurements());
         }
-        return new Report(timeline, faults, skipped, elections, verdicts, figures, directory);
+        return new Report(timeline, faults, skipped, elections, verdicts, measurements, directory);
     }
 
-    private record Running(String name, Workload workload, Journal journal) {
+    private record ActiveWorkload(String name, Workload workload, HistoryRecorder recorder) {
         /** A history of only failed calls has no anomaly, but proves nothing. */
-        Verdict judge() throws IOException {
-            return journal.successes() == 0
-                    ? new Verdict.Unknown("no call succeeded: " + journal.lastFailure())
-                    : workload.judge(journal);
+        Verdict checkHistory() throws IOException {
+            return recorder.successes() == 0
+                    ? new Verdict.Unknown("no call succeeded: " + recorder.lastFailure())
+                    : workload.checkHistory(recorder);
         }
     }
 
     private void prepareNemeses(Cluster cluster) throws Exception {
         for (Map.Entry<String, Nemesis> nemesis : nemeses.entrySet()) {
-            Optional<String> obstacle = nemesis.getValue().prepare(cluster);
-            obstacle.ifPresent(reason -> skipped.put(nemesis.getKey(), reason));
+            Optional<String> unsupportedReason = nemesis.getValue().prepare(cluster);
+            unsupportedReason.ifPresent(reason -> skipped.put(nemesis.getKey(), reason));
         }
         nemeses.keySet().removeAll(skipped.keySet());
     }
 
-    private List<Fault> breakUnderLoad(Cluster cluster, List<Running> all, Timeline timeline) throws Exception {
-        FaultScheduler misfortunes = new FaultScheduler(cluster, nemeses, random.split(), timeline);
+    private List<Fault> injectFaultsUnderLoad(Cluster cluster, List<ActiveWorkload> all, Timeline timeline)
+            throws Exception {
+        FaultScheduler scheduler = new FaultScheduler(cluster, nemeses, random.split(), timeline);
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Future<?>> clients = new ArrayList<>();
-        for (Running each : all) {
-            for (int i = 0; i < each.workload.clients(plan.clients()); i++) {
-                Session session = session(cluster, each.journal, i);
+        for (ActiveWorkload each : all) {
+            for (int i = 0; i < each.workload.clientCount(plan.clients()); i++) {
+                ClientSession session = newSession(cluster, each.recorder, i);
                 clients.add(threads.submit(() -> {
-                    each.workload.work(session);
+                    each.workload.runClient(session);
                     return true;
                 }));
             }
@@ -173,8 +175,8 @@ public final class Experiment {
             return true;
         });
         try {
-            timeline.awaitAnswers(CALLS_BEFORE, PATIENCE);
-            misfortunes.strikeFor(plan.duration());
+            timeline.awaitSuccesses(WARM_UP_CALLS, TIMEOUT);
+            scheduler.injectFaultsFor(plan.duration());
         } catch (NotServingException e) {
             verdicts.put(
                     "the cluster recovers after faults", new Verdict.NotLinearizable(String.valueOf(e.getMessage())));
@@ -186,7 +188,7 @@ public final class Experiment {
             client.get();
         }
         monitor.get();
-        return misfortunes.faults();
+        return scheduler.faults();
     }
 
     /** Records on the timeline when a majority of the members is up and connected, until the clients stop. */
@@ -199,7 +201,8 @@ public final class Experiment {
         }
     }
 
-    private Session session(Cluster cluster, Journal journal, int number) {
-        return new Session(cluster, journal, number, random.split(), plan.pause(workloads.size()), end);
+    private ClientSession newSession(Cluster cluster, HistoryRecorder recorder, int number) {
+        return new ClientSession(
+                cluster, recorder, number, random.split(), plan.requestInterval(workloads.size()), end);
     }
 }

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * faults starts during the first, and lasts while the members recover from the first.
  */
 final class FaultScheduler {
-    private static final int TWO_IN = 3;
+    private static final int DOUBLE_FAULT_ODDS = 3;
     private static final int MIN_MILLIS = 300;
     private static final int MAX_MILLIS = 4_000;
 
@@ -22,7 +22,7 @@ final class FaultScheduler {
     private final Timeline timeline;
     private final List<Fault> faults = new ArrayList<>();
 
-    private record Struck(String name, Nemesis nemesis, String what, long at) {}
+    private record ActiveFault(String name, Nemesis nemesis, String description, long injectedAt) {}
 
     FaultScheduler(Cluster cluster, Map<String, Nemesis> nemeses, SplittableRandom random, Timeline timeline) {
         this.cluster = cluster;
@@ -41,35 +41,35 @@ final class FaultScheduler {
      *
      * @throws NotServingException if the cluster does not recover
      */
-    void strikeFor(Duration duration) throws Exception {
+    void injectFaultsFor(Duration duration) throws Exception {
         long end = timeline.now() + duration.toNanos();
         while (timeline.now() < end) {
-            round();
+            injectAndHealOnce();
             cluster.awaitServing();
-            pause();
+            sleepRandomTime();
         }
     }
 
-    private void round() throws Exception {
-        List<Map.Entry<String, Nemesis>> left = new ArrayList<>(nemeses.entrySet());
-        List<Struck> open = new ArrayList<>();
-        int atOnce = left.size() > 1 && random.nextInt(TWO_IN) == 0 ? 2 : 1;
-        for (int i = 0; i < atOnce; i++) {
-            Map.Entry<String, Nemesis> chosen = left.remove(random.nextInt(left.size()));
-            long at = timeline.now();
-            String what = chosen.getValue().strike(cluster, random);
-            open.add(new Struck(chosen.getKey(), chosen.getValue(), what, at));
-            pause();
+    private void injectAndHealOnce() throws Exception {
+        List<Map.Entry<String, Nemesis>> candidates = new ArrayList<>(nemeses.entrySet());
+        List<ActiveFault> active = new ArrayList<>();
+        int faultCount = candidates.size() > 1 && random.nextInt(DOUBLE_FAULT_ODDS) == 0 ? 2 : 1;
+        for (int i = 0; i < faultCount; i++) {
+            Map.Entry<String, Nemesis> chosen = candidates.remove(random.nextInt(candidates.size()));
+            long injectedAt = timeline.now();
+            String description = chosen.getValue().inject(cluster, random);
+            active.add(new ActiveFault(chosen.getKey(), chosen.getValue(), description, injectedAt));
+            sleepRandomTime();
         }
-        open.sort(Comparator.comparing(fault -> fault.nemesis().needsMajority()));
-        for (Struck fault : open) {
+        active.sort(Comparator.comparing(fault -> fault.nemesis().needsMajorityToHeal()));
+        for (ActiveFault fault : active) {
             fault.nemesis().heal(cluster);
-            faults.add(new Fault(fault.name(), fault.what(), fault.at(), timeline.now()));
-            pause();
+            faults.add(new Fault(fault.name(), fault.description(), fault.injectedAt(), timeline.now()));
+            sleepRandomTime();
         }
     }
 
-    private void pause() throws InterruptedException {
+    private void sleepRandomTime() throws InterruptedException {
         Thread.sleep(random.nextInt(MIN_MILLIS, MAX_MILLIS));
     }
 }

@@ -37,14 +37,14 @@ public final class Link {
      * @param jitter the maximum random extra delay per packet, in milliseconds
      * @param loss the percentage of packets that are lost and retransmitted after 200 ms
      */
-    public synchronized void slow(int delay, int jitter, int loss) {
+    public synchronized void setDelayAndLoss(int delay, int jitter, int loss) {
         delayMillis = delay;
         jitterMillis = jitter;
         lossPercent = loss;
     }
 
     /** Resets all connections on this link, which loses their in-flight data. */
-    public void reset() throws IOException {
+    public void resetConnections() throws IOException {
         for (Socket connection : connections) {
             connection.setSoLinger(true, 0);
             connection.close();
@@ -52,7 +52,7 @@ public final class Link {
     }
 
     /** Unblocks the traffic that {@link #cut} blocked. */
-    public synchronized void join() {
+    public synchronized void restore() {
         cut = false;
         notifyAll();
     }
@@ -66,7 +66,7 @@ public final class Link {
     }
 
     /** Blocks while the link is cut, and then for the simulated delay of one packet. */
-    void pass() throws InterruptedException {
+    void awaitDelivery() throws InterruptedException {
         long millis;
         synchronized (this) {
             while (cut) {

@@ -22,33 +22,33 @@ public final class Member {
 
     private final String name;
     private final Path disk;
-    private final Path log;
+    private final Path logFile;
     private final int clientPort = FreePort.next();
     private final int peerPort = FreePort.next();
     private final Optional<Tls> tls;
-    private final Gateway gateway;
+    private final GatewayClient gateway;
     private final Map<String, String> environment = new HashMap<>();
     private final List<String> options = new ArrayList<>();
     private int advertisedPort = peerPort;
     private int zooKeeperPort;
     private String initialCluster = "";
-    private boolean joins;
+    private boolean joinsExistingCluster;
     private Program program;
     private volatile @Nullable Process process;
     private @Nullable Volume volume;
     private boolean paused;
-    private boolean mayEnd = true;
-    private boolean isDamaged;
-    private int collapses;
-    private boolean retired;
+    private boolean isExitExpected = true;
+    private boolean isCorrupt;
+    private int unexpectedExits;
+    private boolean isDestroyed;
 
     Member(String name, Path directory, Program program, Optional<Tls> tls) {
         this.name = name;
         this.tls = tls;
-        this.gateway = new Gateway(url(clientPort), tls);
+        this.gateway = new GatewayClient(url(clientPort), tls);
         tls.ifPresent(own -> options.addAll(own.serverOptions()));
         this.disk = directory.resolve(name);
-        this.log = directory.resolve(name + ".log");
+        this.logFile = directory.resolve(name + ".log");
         this.program = program;
     }
 
@@ -71,7 +71,7 @@ public final class Member {
     }
 
     /** Enables the ZooKeeper port from the member's next start, and returns its address. */
-    public synchronized String serveZooKeeper() {
+    public synchronized String enableZooKeeperPort() {
         if (zooKeeperPort == 0) {
             zooKeeperPort = FreePort.next();
             options.add("--zookeeper-port=" + zooKeeperPort);
@@ -98,32 +98,32 @@ public final class Member {
     }
 
     /** Advertises a different peer port, such as that of a proxy, instead of the listening port. */
-    synchronized void advertise(int port) {
+    synchronized void advertisePeerPort(int port) {
         advertisedPort = port;
     }
 
     /** Returns the member's data directory. */
-    public Path data() {
+    public Path dataDirectory() {
         return disk.resolve("data");
     }
 
     /** Returns the file that receives the process's output. */
-    public Path log() {
-        return log;
+    public Path logFile() {
+        return logFile;
     }
 
     /** Returns a client for the member's JSON gateway. */
-    public Gateway gateway() {
+    public GatewayClient gateway() {
         return gateway;
     }
 
     /** Sets the program that the member runs from its next start. */
-    public synchronized void runs(Program other) {
+    public synchronized void setProgram(Program other) {
         program = other;
     }
 
     /** Adds environment variables for the member's next starts. */
-    public synchronized void hasEnvironment(Map<String, String> variables) {
+    public synchronized void addEnvironment(Map<String, String> variables) {
         environment.putAll(variables);
     }
 
@@ -143,71 +143,71 @@ public final class Member {
     }
 
     /** Deletes the data directory. The member must be stopped. */
-    public void wipe() throws IOException {
-        Directories.delete(data());
+    public void wipeData() throws IOException {
+        Directories.delete(dataDirectory());
     }
 
     /** Sets the value of {@code --initial-cluster}. */
-    synchronized void belongsTo(String founders) {
-        initialCluster = founders;
+    synchronized void setInitialCluster(String initialMembers) {
+        initialCluster = initialMembers;
     }
 
     /** Makes the member join the existing cluster when it starts without data. */
-    public synchronized void joins() {
-        joins = true;
+    public synchronized void joinExistingCluster() {
+        joinsExistingCluster = true;
     }
 
     /** Starts the process unless it is already running. */
     public synchronized void start() throws IOException {
-        if (isRunning() || retired) {
+        if (isRunning() || isDestroyed) {
             return;
         }
         List<String> command = new ArrayList<>(program.command());
-        command.addAll(List.of("--name", name, "--data-dir", data().toString()));
+        command.addAll(List.of("--name", name, "--data-dir", dataDirectory().toString()));
         command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
         command.addAll(List.of("--listen-peer-urls", url(peerPort)));
         command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
         command.addAll(List.of("--initial-cluster", initialCluster));
-        if (joins) {
+        if (joinsExistingCluster) {
             command.add("--initial-cluster-state=existing");
         }
         command.addAll(options);
-        noteCollapse();
-        mayEnd = isDamaged;
+        countUnexpectedExit();
+        isExitExpected = isCorrupt;
         paused = false;
         Files.createDirectories(disk);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
         builder.environment().putAll(environment);
         process = builder.start();
     }
 
     /** Restarts the process if it has exited because of a fault. The exit can come after the fault is healed. */
-    synchronized void startIfItMightEnd() throws IOException {
-        if (mayEnd) {
+    synchronized void restartAfterExpectedExit() throws IOException {
+        if (isExitExpected) {
             start();
         }
     }
 
-    private void noteCollapse() {
-        collapses += mayEnd || isRunning() ? 0 : 1;
-        mayEnd = true;
+    private void countUnexpectedExit() {
+        unexpectedExits += isExitExpected || isRunning() ? 0 : 1;
+        isExitExpected = true;
     }
 
     /** Marks an exit of the current process as expected, so that it does not fail the run. */
-    public synchronized void mayEnd() {
-        mayEnd = true;
+    public synchronized void allowExit() {
+        isExitExpected = true;
     }
 
     /** Sets whether the member's files are corrupt. While they are, every failed start counts as expected. */
-    public synchronized void setDamaged(boolean damaged) {
-        isDamaged = damaged;
+    public synchronized void setCorrupt(boolean corrupt) {
+        isCorrupt = corrupt;
     }
 
     /** Returns how often the process exited without an injected fault as the cause. */
-    synchronized int collapses() {
-        return collapses;
+    synchronized int unexpectedExits() {
+        return unexpectedExits;
     }
 
     /** Returns whether the process is alive, even if it is paused. */
@@ -223,13 +223,13 @@ public final class Member {
     }
 
     /** Returns whether the process is alive and not paused. */
-    public synchronized boolean isAwake() {
+    public synchronized boolean isRunningAndNotPaused() {
         return isRunning() && !paused;
     }
 
     /** Kills the process with SIGKILL. */
     public synchronized void kill() throws InterruptedException {
-        noteCollapse();
+        countUnexpectedExit();
         Process last = process;
         if (last != null) {
             last.destroyForcibly().waitFor();
@@ -241,7 +241,7 @@ public final class Member {
         resume();
         Process last = process;
         if (last != null && last.isAlive()) {
-            mayEnd = true;
+            isExitExpected = true;
             last.destroy();
             last.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
         }
@@ -250,8 +250,8 @@ public final class Member {
 
     /** Suspends the process with SIGSTOP. */
     public synchronized void pause() throws IOException, InterruptedException {
-        if (isAwake()) {
-            signal("STOP");
+        if (isRunningAndNotPaused()) {
+            sendSignal("STOP");
             paused = true;
         }
     }
@@ -259,18 +259,18 @@ public final class Member {
     /** Resumes a suspended process with SIGCONT. */
     public synchronized void resume() throws IOException, InterruptedException {
         if (isRunning() && paused) {
-            signal("CONT");
+            sendSignal("CONT");
             paused = false;
         }
     }
 
-    private void signal(String signal) throws IOException, InterruptedException {
+    private void sendSignal(String signal) throws IOException, InterruptedException {
         Shell.run("kill", "-" + signal, Long.toString(pid()));
     }
 
     /** Kills the process, prevents further starts, and unmounts the member's volume. */
-    synchronized void retire() throws IOException, InterruptedException {
-        retired = true;
+    synchronized void destroy() throws IOException, InterruptedException {
+        isDestroyed = true;
         kill();
         if (volume != null) {
             volume.unmount();
@@ -285,7 +285,7 @@ public final class Member {
             own = volume;
         }
         try {
-            if (!isAwake() || (own != null && own.isFull())) {
+            if (!isRunningAndNotPaused() || (own != null && own.isFull())) {
                 return false;
             }
             gateway().get("/version");
@@ -311,7 +311,7 @@ public final class Member {
     /** Returns the member's status response, or a missing node if the member does not respond. */
     public JsonNode status() throws InterruptedException {
         try {
-            return isAwake() ? gateway().post("/v3/maintenance/status", "{}") : MissingNode.getInstance();
+            return isRunningAndNotPaused() ? gateway().post("/v3/maintenance/status", "{}") : MissingNode.getInstance();
         } catch (IOException e) {
             return MissingNode.getInstance();
         }

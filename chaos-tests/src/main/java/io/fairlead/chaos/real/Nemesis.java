@@ -17,7 +17,7 @@ public interface Nemesis {
     }
 
     /** Returns whether {@link #heal} needs a working majority. If so, concurrent faults are healed first. */
-    default boolean needsMajority() {
+    default boolean needsMajorityToHeal() {
         return false;
     }
 
@@ -27,9 +27,9 @@ public interface Nemesis {
      * @param random the source of all random choices, so that a seed reproduces the fault
      * @return a description for the report, such as "kills n1, n3"
      */
-    String strike(Cluster cluster, RandomGenerator random) throws Exception;
+    String inject(Cluster cluster, RandomGenerator random) throws Exception;
 
-    /** Heals the fault that the last {@link #strike} caused. Must work in any state of the cluster. */
+    /** Heals the fault that the last {@link #inject} caused. Must work in any state of the cluster. */
     void heal(Cluster cluster) throws Exception;
 
     /** Returns the results of checks that this nemesis made itself, by check name. */

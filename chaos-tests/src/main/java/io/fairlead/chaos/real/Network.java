@@ -13,26 +13,26 @@ import java.util.concurrent.ConcurrentHashMap;
  * still reach a member that is partitioned from its peers. Thread-safe.
  */
 public final class Network implements AutoCloseable {
-    private record Ends(Member from, Member to) {}
+    private record LinkKey(Member from, Member to) {}
 
-    private final Map<Ends, Link> links = new HashMap<>();
-    private final Map<Member, Relay> relays = new ConcurrentHashMap<>();
+    private final Map<LinkKey, Link> links = new HashMap<>();
+    private final Map<Member, PeerProxy> relays = new ConcurrentHashMap<>();
 
     Network() {}
 
     /** Starts a proxy in front of a member's peer port, and returns the proxy's port. */
-    int lead(Member to) throws IOException {
-        Relay relay = new Relay(this, to);
+    int startProxyFor(Member to) throws IOException {
+        PeerProxy relay = new PeerProxy(this, to);
         relays.put(to, relay);
         relay.start();
         return relay.port();
     }
 
-    Optional<Member> whoDialled(Socket accepted) throws IOException {
+    Optional<Member> findConnectingMember(Socket accepted) throws IOException {
         Optional<SocketOwner> owner = SocketOwner.of(accepted);
         if (owner.isPresent()) {
             for (Member member : relays.keySet()) {
-                if (member.isRunning() && owner.get().is(member.pid())) {
+                if (member.isRunning() && owner.get().isProcess(member.pid())) {
                     return Optional.of(member);
                 }
             }
@@ -42,7 +42,7 @@ public final class Network implements AutoCloseable {
 
     /** Returns the one-way link between two members, creating it if necessary. */
     public synchronized Link link(Member from, Member to) {
-        return links.computeIfAbsent(new Ends(from, to), ends -> new Link());
+        return links.computeIfAbsent(new LinkKey(from, to), ends -> new Link());
     }
 
     /** Blocks traffic from each member in {@code from} to each member in {@code to}. */
@@ -61,7 +61,7 @@ public final class Network implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Relay relay : relays.values()) {
+        for (PeerProxy relay : relays.values()) {
             relay.close();
         }
     }

@@ -20,7 +20,7 @@ public record Program(List<String> command) {
 
     /** Returns the command for the server on this JVM's class path. */
     public static Program ofThisBuild() {
-        return java(System.getProperty("java.class.path"));
+        return serverOnClassPath(System.getProperty("java.class.path"));
     }
 
     /**
@@ -29,7 +29,7 @@ public record Program(List<String> command) {
      * @param classes a directory with that build's jars or classes; missing classes are taken from this build
      */
     public static Program ofBuild(Path classes) {
-        return java(String.join(
+        return serverOnClassPath(String.join(
                 File.pathSeparator,
                 classes.toString(),
                 classes.resolve("*").toString(),
@@ -47,7 +47,7 @@ public record Program(List<String> command) {
     }
 
     /** Returns a copy of this command with additional options. */
-    public Program with(String... options) {
+    public Program withOptions(String... options) {
         List<String> longer = new ArrayList<>(command);
         longer.addAll(List.of(options));
         return new Program(longer);
@@ -57,12 +57,12 @@ public record Program(List<String> command) {
         return !command.get(0).equals("etcd");
     }
 
-    private static Program java(String classPath) {
-        return jvm(classPath).with(MAIN);
+    private static Program serverOnClassPath(String classPath) {
+        return jvmCommand(classPath).withOptions(MAIN);
     }
 
     /** Returns a {@code java} command that is tuned for fast startup. The caller adds the main class. */
-    static Program jvm(String classPath) {
+    static Program jvmCommand(String classPath) {
         return new Program(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param skipped the nemeses that this machine cannot run, each with the reason
  * @param elections the number of terms that began after the first leader was elected
  * @param verdicts the result of each check, by name
- * @param figures the workloads' measurements, one line each
+ * @param measurements the workloads' measurements, one line each
  * @param directory the directory with histories, logs and data, which is deleted if all checks passed
  */
 public record Report(
@@ -22,15 +22,15 @@ public record Report(
         Map<String, String> skipped,
         long elections,
         Map<String, Verdict> verdicts,
-        List<String> figures,
+        List<String> measurements,
         Path directory) {
     /** Returns whether every check passed. An undecided check has not passed. */
-    public boolean isRight() {
+    public boolean allChecksPassed() {
         return verdicts.values().stream().allMatch(Verdict::isLinearizable);
     }
 
     /** Returns whether any check failed. */
-    public boolean isWrong() {
+    public boolean anyCheckFailed() {
         return verdicts.values().stream().anyMatch(Verdict.NotLinearizable.class::isInstance);
     }
 }

@@ -29,7 +29,7 @@ public final class Shell {
     }
 
     /** Returns a message that names the first of the programs that is not installed, or empty if all are. */
-    public static Optional<String> lacks(String... programs) {
+    public static Optional<String> findMissingProgram(String... programs) {
         List<String> directories =
                 List.of((System.getenv("PATH") + File.pathSeparator + "/usr/sbin").split(File.pathSeparator, -1));
         for (String program : programs) {

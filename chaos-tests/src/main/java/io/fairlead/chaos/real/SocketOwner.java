@@ -23,7 +23,7 @@ final class SocketOwner {
     }
 
     /** Returns whether the required {@code /proc} files are readable. */
-    static boolean isKnown() {
+    static boolean isSupported() {
         return Files.isReadable(PROC.resolve("net/tcp")) && Files.isReadable(PROC.resolve("self/fd"));
     }
 
@@ -32,7 +32,7 @@ final class SocketOwner {
         for (String table : List.of("tcp", "tcp6")) {
             for (String line : Files.readAllLines(PROC.resolve("net").resolve(table))) {
                 String[] columns = line.trim().split("\\s+", -1);
-                if (isPort(columns[LOCAL], accepted.getPort()) && isPort(columns[REMOTE], accepted.getLocalPort())) {
+                if (hasPort(columns[LOCAL], accepted.getPort()) && hasPort(columns[REMOTE], accepted.getLocalPort())) {
                     return Optional.of(new SocketOwner(columns[INODE]));
                 }
             }
@@ -43,19 +43,19 @@ final class SocketOwner {
     /**
      * Returns whether an address in {@code /proc/net/tcp}, which ends with the port in hexadecimal, has the given port.
      */
-    private static boolean isPort(String address, int port) {
+    private static boolean hasPort(String address, int port) {
         return address.endsWith(String.format(Locale.ROOT, ":%04X", port));
     }
 
     /** Returns whether the given process owns the socket. */
-    boolean is(long pid) throws IOException {
+    boolean isProcess(long pid) throws IOException {
         try (Stream<Path> descriptors =
                 Files.list(PROC.resolve(Long.toString(pid)).resolve("fd"))) {
-            return descriptors.anyMatch(this::isSame);
+            return descriptors.anyMatch(this::refersToSocket);
         }
     }
 
-    private boolean isSame(Path open) {
+    private boolean refersToSocket(Path open) {
         try {
             return Files.readSymbolicLink(open).toString().equals(descriptor);
         } catch (IOException e) {

@@ -53,11 +53,11 @@ public final class Timeline {
         }
 
         /** Returns a latency percentile of the successful calls in microseconds, or 0 if there were none. */
-        public long micros(double percentile) {
+        public long latencyMicros(double percentile) {
             return micros.getValueAtPercentile(percentile);
         }
 
-        private void add(long nanos, Outcome outcome) {
+        private void recordCall(long nanos, Outcome outcome) {
             outcomes.merge(outcome, 1L, Long::sum);
             if (outcome == Outcome.OK) {
                 micros.recordValue(Math.min(nanos / 1_000, MAX_MICROS));
@@ -68,7 +68,7 @@ public final class Timeline {
     private final long start = System.nanoTime();
     private final long sliceNanos;
     private final List<Slice> slices = new ArrayList<>();
-    private final Slice whole = new Slice();
+    private final Slice total = new Slice();
     private final List<Gap> gaps = new ArrayList<>();
     private long lastSuccess = Long.MAX_VALUE;
 
@@ -85,12 +85,12 @@ public final class Timeline {
         return System.nanoTime() - start;
     }
 
-    synchronized void add(long began, long ended, Outcome outcome) {
+    synchronized void recordCall(long startedAt, long ended, Outcome outcome) {
         while (slices.size() <= ended / sliceNanos) {
             slices.add(new Slice());
         }
-        slices.get((int) (ended / sliceNanos)).add(ended - began, outcome);
-        whole.add(ended - began, outcome);
+        slices.get((int) (ended / sliceNanos)).recordCall(ended - startedAt, outcome);
+        total.recordCall(ended - startedAt, outcome);
         if (outcome == Outcome.OK) {
             if (ended - lastSuccess > GAP_NANOS) {
                 gaps.add(new Gap(lastSuccess, ended));
@@ -106,12 +106,12 @@ public final class Timeline {
      *
      * @throws IllegalStateException if the timeout expires first
      */
-    synchronized void awaitAnswers(long count, Duration patience) throws InterruptedException {
-        long deadline = now() + patience.toNanos();
+    synchronized void awaitSuccesses(long count, Duration timeout) throws InterruptedException {
+        long deadline = now() + timeout.toNanos();
         while (count(Outcome.OK) < count) {
             long left = deadline - now();
             if (left <= 0) {
-                throw new IllegalStateException("only " + count(Outcome.OK) + " calls succeeded within " + patience
+                throw new IllegalStateException("only " + count(Outcome.OK) + " calls succeeded within " + timeout
                         + ", before any fault was injected");
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -124,18 +124,18 @@ public final class Timeline {
     }
 
     /** Returns the length of one time slice. */
-    public Duration slice() {
+    public Duration sliceDuration() {
         return Duration.ofNanos(sliceNanos);
     }
 
     /** Returns the total number of calls that had the given outcome. */
     public synchronized long count(Outcome outcome) {
-        return whole.count(outcome);
+        return total.count(outcome);
     }
 
     /** Returns a latency percentile of all successful calls, in microseconds. */
-    public synchronized long micros(double percentile) {
-        return whole.micros(percentile);
+    public synchronized long latencyMicros(double percentile) {
+        return total.latencyMicros(percentile);
     }
 
     /** Records whether a majority is available from the given time on. Times must not decrease. */
@@ -157,7 +157,7 @@ public final class Timeline {
     public synchronized List<Outage> outagesDuring(Fault fault) {
         List<Outage> outages = new ArrayList<>();
         for (Gap gap : gaps) {
-            if (gap.to() > fault.struck() && gap.from() < fault.healed()) {
+            if (gap.to() > fault.injectedAt() && gap.from() < fault.healedAt()) {
                 long from = gap.from();
                 for (long change :
                         majorityChanges.subMap(from, false, gap.to(), false).keySet()) {

@@ -34,9 +34,9 @@ public final class Volume {
     }
 
     /** Returns the reason why this machine cannot create volumes, or empty if it can. */
-    public static Optional<String> obstacle() {
+    public static Optional<String> unsupportedReason() {
         return "root".equals(System.getProperty("user.name"))
-                ? Shell.lacks("mkfs.ext4", "losetup", "xfs_io", "fallocate")
+                ? Shell.findMissingProgram("mkfs.ext4", "losetup", "xfs_io", "fallocate")
                 : Optional.of("only root may mount a file system");
     }
 
@@ -60,23 +60,23 @@ public final class Volume {
     }
 
     /** Allocates all remaining disk space. */
-    public void fill() throws IOException, InterruptedException {
+    public void fillDisk() throws IOException, InterruptedException {
         long free = Files.getFileStore(mountPoint).getUsableSpace();
         if (free > 0) {
-            Shell.run("fallocate", "-l", Long.toString(free), filler().toString());
+            Shell.run("fallocate", "-l", Long.toString(free), fillerFile().toString());
         }
     }
 
-    /** Releases the disk space that {@link #fill} allocated. */
-    public void free() throws IOException {
-        Files.deleteIfExists(filler());
+    /** Releases the disk space that {@link #fillDisk} allocated. */
+    public void releaseSpace() throws IOException {
+        Files.deleteIfExists(fillerFile());
     }
 
     boolean isFull() {
-        return Files.exists(filler());
+        return Files.exists(fillerFile());
     }
 
-    private Path filler() {
+    private Path fillerFile() {
         return mountPoint.resolve("filler");
     }
 }

@@ -45,42 +45,48 @@ enum Api {
         return this == CONSUL || this == NACOS ? ttlSeconds : 0;
     }
 
-    Request register(Identity who, int ttlSeconds) {
+    Request register(Identity identity, int ttlSeconds) {
         return switch (this) {
             case NATIVE ->
                 new Request(
                         "PUT",
-                        who.nativePath(),
-                        "{'host':'%s','port':%s,'ttlSeconds':%s}".formatted(who.host, who.port, ttlSeconds));
+                        identity.nativePath(),
+                        "{'host':'%s','port':%s,'ttlSeconds':%s}".formatted(identity.host, identity.port, ttlSeconds));
             case EUREKA ->
                 new Request(
                         "POST",
-                        "/eureka/apps/" + who.service,
+                        "/eureka/apps/" + identity.service,
                         ("{'instance':{'app':'%s','instanceId':'%s','hostName':'%s','ipAddr':'%s','status':'UP',"
                                         + "'port':{'$':%s,'@enabled':'true'},'dataCenterInfo':{'name':'MyOwn'},"
                                         + "'leaseInfo':{'durationInSecs':%s}}}")
-                                .formatted(who.service, who.id, who.host, who.host, who.port, ttlSeconds));
+                                .formatted(
+                                        identity.service,
+                                        identity.id,
+                                        identity.host,
+                                        identity.host,
+                                        identity.port,
+                                        ttlSeconds));
             case CONSUL ->
                 new Request(
                         "PUT",
                         "/v1/agent/service/register",
                         "{'Name':'%s','ID':'%s','Address':'%s','Port':%s,'Check':{'TTL':'%ss','Status':'passing'}}"
-                                .formatted(who.service, who.id, who.host, who.port, ttlSeconds));
+                                .formatted(identity.service, identity.id, identity.host, identity.port, ttlSeconds));
             case NACOS ->
                 new Request(
                         "POST",
-                        NACOS_INSTANCE + who.nacosQuery() + "&metadata={\"preserved.heart.beat.timeout\":\""
+                        NACOS_INSTANCE + identity.nacosQuery() + "&metadata={\"preserved.heart.beat.timeout\":\""
                                 + ttlSeconds * 1000 + "\",\"preserved.ip.delete.timeout\":\""
                                 + removalSeconds(ttlSeconds) * 1000 + "\"}");
         };
     }
 
-    Request heartbeat(Identity who) {
+    Request heartbeat(Identity identity) {
         return switch (this) {
-            case NATIVE -> new Request("POST", who.nativePath() + "/heartbeat");
-            case EUREKA -> new Request("PUT", who.eurekaPath());
-            case CONSUL -> new Request("PUT", "/v1/agent/check/pass/service:" + who.id);
-            case NACOS -> new Request("PUT", NACOS_INSTANCE + "/beat" + who.nacosQuery());
+            case NATIVE -> new Request("POST", identity.nativePath() + "/heartbeat");
+            case EUREKA -> new Request("PUT", identity.eurekaPath());
+            case CONSUL -> new Request("PUT", "/v1/agent/check/pass/service:" + identity.id);
+            case NACOS -> new Request("PUT", NACOS_INSTANCE + "/beat" + identity.nacosQuery());
         };
     }
 
@@ -88,12 +94,12 @@ enum Api {
         return response.isOk() && (this != NACOS || response.body().contains(NACOS_KNOWN));
     }
 
-    Request deregister(Identity who) {
+    Request deregister(Identity identity) {
         return switch (this) {
-            case NATIVE -> new Request("DELETE", who.nativePath());
-            case EUREKA -> new Request("DELETE", who.eurekaPath());
-            case CONSUL -> new Request("PUT", "/v1/agent/service/deregister/" + who.id);
-            case NACOS -> new Request("DELETE", NACOS_INSTANCE + who.nacosQuery());
+            case NATIVE -> new Request("DELETE", identity.nativePath());
+            case EUREKA -> new Request("DELETE", identity.eurekaPath());
+            case CONSUL -> new Request("PUT", "/v1/agent/service/deregister/" + identity.id);
+            case NACOS -> new Request("DELETE", NACOS_INSTANCE + identity.nacosQuery());
         };
     }
 

@@ -1,6 +1,6 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
 
 import io.fairlead.chaos.sim.Randomness;
 
@@ -12,14 +12,14 @@ final class CrashLoopClient {
     private static final String HOST = "10.0.1.1";
     private static final int FIRST_PORT = 9000;
 
-    private final Clients clients;
+    private final ClientContext clients;
     private final Randomness random;
     private final Api api;
     private final boolean changesPort;
     private final int ttlSeconds;
     private int started;
 
-    CrashLoopClient(Clients clients) {
+    CrashLoopClient(ClientContext clients) {
         this.clients = clients;
         random = clients.run().random(SERVICE);
         api = random.chance(0.5) ? Api.NATIVE : Api.EUREKA;
@@ -28,24 +28,24 @@ final class CrashLoopClient {
     }
 
     void start() {
-        clients.run().step(random.between(700, 2_000) * MILLIS, this::register);
+        clients.run().scheduleUnlessStopped(random.between(700, 2_000) * MILLIS, this::register);
     }
 
     private void register() {
         int number = ++started;
         long startedAt = clients.run().now();
-        Api.Identity who = api.identity(SERVICE, number, HOST, FIRST_PORT + (changesPort ? number : 0));
+        Api.Identity identity = api.identity(SERVICE, number, HOST, FIRST_PORT + (changesPort ? number : 0));
         HeartbeatChecker checker = new HeartbeatChecker(
                 clients,
-                who.id(),
+                identity.id(),
                 ttlSeconds,
                 0,
-                () -> isRecognizable(number, startedAt) ? SERVICE : who.id(),
-                new OperatorSettings(clients, who));
-        clients.fleet().add(who.id(), checker);
-        checker.sent();
-        clients.calls().send(api.register(who, ttlSeconds), response -> {
-            checker.ended(response, response.isOk(), false);
+                () -> isDetectableAsCrashLoop(number, startedAt) ? SERVICE : identity.id(),
+                new OperatorSettings(clients, identity));
+        clients.instanceTracker().add(identity.id(), checker);
+        checker.onRequestSent();
+        clients.calls().send(api.register(identity, ttlSeconds), response -> {
+            checker.onResponse(response, response.isOk(), false);
             start();
         });
     }
@@ -54,7 +54,7 @@ final class CrashLoopClient {
      * Returns whether the registry can attribute a registration to the crash-looping process. If the port changes each
      * time, that requires the next registration to follow promptly.
      */
-    private boolean isRecognizable(int number, long startedAt) {
-        return !changesPort || (number < started && clients.stability().since() < startedAt);
+    private boolean isDetectableAsCrashLoop(int number, long startedAt) {
+        return !changesPort || (number < started && clients.stability().stableSince() < startedAt);
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.SECONDS;
-import static io.fairlead.chaos.registry.Run.time;
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
+import static io.fairlead.chaos.registry.RunContext.formatTime;
 
 import io.fairlead.server.service.registry.Instance;
 import java.util.function.Supplier;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * until the TTL has passed since the heartbeat was sent. After the last heartbeat, the instance must be marked
  * unhealthy or removed within a time limit.
  */
-final class HeartbeatChecker implements Fleet.Checker {
-    private final Run run;
-    private final Fleet fleet;
-    private final Stability stability;
+final class HeartbeatChecker implements InstanceTracker.Checker {
+    private final RunContext run;
+    private final InstanceTracker instanceTracker;
+    private final StabilityTracker stability;
     private final String id;
     private final long removalTimeout;
     private final long unhealthyTimeout;
@@ -33,14 +33,14 @@ final class HeartbeatChecker implements Fleet.Checker {
      * @param process returns the process to which self-preservation should attribute this instance
      */
     HeartbeatChecker(
-            Clients clients,
+            ClientContext clients,
             String id,
             int removalSeconds,
             int unhealthySeconds,
             Supplier<String> process,
             OperatorSettings settings) {
         run = clients.run();
-        fleet = clients.fleet();
+        instanceTracker = clients.instanceTracker();
         stability = clients.stability();
         this.id = id;
         removalTimeout = removalSeconds * SECONDS;
@@ -50,7 +50,7 @@ final class HeartbeatChecker implements Fleet.Checker {
     }
 
     /** Records that a registration or heartbeat was sent. */
-    void sent() {
+    void onRequestSent() {
         inFlight++;
     }
 
@@ -58,22 +58,22 @@ final class HeartbeatChecker implements Fleet.Checker {
      * Records the response to a registration or heartbeat. {@code promisesHealth} is true if the request makes an
      * overdue instance healthy again, and was sent at feature level 2.
      */
-    void ended(Response response, boolean isAcknowledged, boolean promisesHealth) {
+    void onResponse(Response response, boolean isAcknowledged, boolean promisesHealth) {
         inFlight--;
         // A server may still execute a request after its client has timed out.
-        long afterlife =
+        long maxExecutionDelay =
                 response.isUnknown() ? run.cluster().config().requestTimeout().toNanos() : 0;
-        lastPossibleRenewal = Math.max(lastPossibleRenewal, run.now() + afterlife);
+        lastPossibleRenewal = Math.max(lastPossibleRenewal, run.now() + maxExecutionDelay);
         if (isAcknowledged) {
             acknowledgedSentAt = response.sentAt();
-            presentUntil = removalTimeout == 0 ? Long.MAX_VALUE : acknowledgedSentAt + run.atLeast(removalTimeout);
-            healthyUntil = promisesHealth ? acknowledgedSentAt + run.atLeast(unhealthyTimeout) : healthyUntil;
-            checkAlive(fleet.record(id));
+            presentUntil = removalTimeout == 0 ? Long.MAX_VALUE : acknowledgedSentAt + run.minWithDrift(removalTimeout);
+            healthyUntil = promisesHealth ? acknowledgedSentAt + run.minWithDrift(unhealthyTimeout) : healthyUntil;
+            checkAlive(instanceTracker.committedRecord(id));
         }
     }
 
     /** Records that the client is deregistering, so the instance no longer has to be present or healthy. */
-    void deregistering() {
+    void onDeregistrationSent() {
         presentUntil = 0;
         healthyUntil = 0;
     }
@@ -89,22 +89,24 @@ final class HeartbeatChecker implements Fleet.Checker {
 
     private void checkAlive(@Nullable Instance record) {
         if (record == null && run.now() < presentUntil) {
-            run.violated(Rule.R1, id + " is gone; its heartbeat of " + time(acknowledgedSentAt) + " was acknowledged");
+            run.reportViolation(
+                    Rule.R1, id + " is gone; its heartbeat of " + formatTime(acknowledgedSentAt) + " was acknowledged");
         } else if (record != null && record.isHeartbeatOverdue() && run.now() < healthyUntil) {
-            run.violated(
-                    Rule.R2, id + " is unhealthy; its heartbeat of " + time(acknowledgedSentAt) + " was acknowledged");
+            run.reportViolation(
+                    Rule.R2,
+                    id + " is unhealthy; its heartbeat of " + formatTime(acknowledgedSentAt) + " was acknowledged");
         }
     }
 
     @Override
     public void checkDeadlines() {
-        Instance record = fleet.record(id);
+        Instance record = instanceTracker.committedRecord(id);
         if (record == null) {
             return;
         }
         long now = run.now();
         if (removalTimeout != 0 && now > presentUntil) {
-            fleet.noteLoss(process.get());
+            instanceTracker.recordLoss(process.get());
         }
         if (inFlight > 0) {
             return;
@@ -112,28 +114,28 @@ final class HeartbeatChecker implements Fleet.Checker {
         if (unhealthyTimeout != 0
                 && !record.isHeartbeatOverdue()
                 && now > stability.deadline(lastPossibleRenewal, unhealthyTimeout)) {
-            overdue("is still healthy");
+            reportMissedDeadline("is still healthy");
         }
         long deadline = stability.deadline(lastPossibleRenewal, removalTimeout);
         if (removalTimeout != 0 && now > deadline) {
-            if (!fleet.maySelfPreserve()) {
-                overdue("is still registered");
-            } else if (now > deadline + run.atMost(Fleet.MAX_SELF_PRESERVATION)) {
-                overdue("is held for longer than self-preservation may last");
+            if (!instanceTracker.maySelfPreserve()) {
+                reportMissedDeadline("is still registered");
+            } else if (now > deadline + run.maxWithDrift(InstanceTracker.MAX_SELF_PRESERVATION)) {
+                reportMissedDeadline("is held for longer than self-preservation may last");
             }
         }
     }
 
-    private void overdue(String what) {
-        run.violated(
+    private void reportMissedDeadline(String description) {
+        run.reportViolation(
                 Rule.R3,
-                id + " " + what + "; last heartbeat by " + time(lastPossibleRenewal) + ", stable since "
-                        + time(stability.since()));
+                id + " " + description + "; last heartbeat by " + formatTime(lastPossibleRenewal) + ", stable since "
+                        + formatTime(stability.stableSince()));
     }
 
     @Override
     public boolean awaitsDetection() {
-        Instance record = fleet.record(id);
+        Instance record = instanceTracker.committedRecord(id);
         return record != null && (removalTimeout != 0 || !record.isHeartbeatOverdue());
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
-import static io.fairlead.chaos.registry.Run.SECONDS;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
 
 import io.fairlead.chaos.sim.Randomness;
 import java.util.List;
@@ -12,8 +12,8 @@ final class HeartbeatClient {
     private static final double DEREGISTERS = 0.03;
     private static final int FIRST_PORT = 8000;
 
-    private final Clients clients;
-    private final Run run;
+    private final ClientContext clients;
+    private final RunContext run;
     private final Randomness random;
     private final String service;
     private final String host;
@@ -21,13 +21,14 @@ final class HeartbeatClient {
     private final int ttlSeconds;
     private final boolean isLate;
     private final double mortality;
-    private Incarnation present;
-    private long silentUntil;
+    private Incarnation current;
+    private long disconnectedUntil;
 
-    private record Incarnation(int number, Api.Identity who, HeartbeatChecker checker, OperatorSettings settings) {}
+    private record Incarnation(
+            int number, Api.Identity identity, HeartbeatChecker checker, OperatorSettings settings) {}
 
     /** Creates a client. {@code mortality} is the probability that it crashes instead of sending its next heartbeat. */
-    HeartbeatClient(Clients clients, int number, double mortality) {
+    HeartbeatClient(ClientContext clients, int number, double mortality) {
         this.clients = clients;
         this.mortality = mortality;
         run = clients.run();
@@ -37,16 +38,21 @@ final class HeartbeatClient {
         api = random.pick(List.of(Api.values()));
         ttlSeconds = random.between(3, 9);
         isLate = random.chance(0.4);
-        present = incarnation(0);
+        current = newIncarnation(0);
     }
 
-    private Incarnation incarnation(int number) {
-        Api.Identity who = api.identity(service, number, host, FIRST_PORT + number);
-        OperatorSettings settings = new OperatorSettings(clients, who);
+    private Incarnation newIncarnation(int number) {
+        Api.Identity identity = api.identity(service, number, host, FIRST_PORT + number);
+        OperatorSettings settings = new OperatorSettings(clients, identity);
         HeartbeatChecker checker = new HeartbeatChecker(
-                clients, who.id(), api.removalSeconds(ttlSeconds), api.unhealthySeconds(ttlSeconds), who::id, settings);
-        clients.fleet().add(who.id(), checker);
-        return new Incarnation(number, who, checker, settings);
+                clients,
+                identity.id(),
+                api.removalSeconds(ttlSeconds),
+                api.unhealthySeconds(ttlSeconds),
+                identity::id,
+                settings);
+        clients.instanceTracker().add(identity.id(), checker);
+        return new Incarnation(number, identity, checker, settings);
     }
 
     String service() {
@@ -54,23 +60,23 @@ final class HeartbeatClient {
     }
 
     OperatorSettings settings() {
-        return present.settings;
+        return current.settings;
     }
 
     void start() {
-        run.step(random.below(3 * SECONDS), () -> renew(true));
+        run.scheduleUnlessStopped(random.below(3 * SECONDS), () -> renew(true));
     }
 
     /** Suspends the instance's requests until {@code time}, as if its network had failed. */
-    void silenceUntil(long time) {
-        silentUntil = time;
+    void disconnectUntil(long time) {
+        disconnectedUntil = time;
     }
 
-    private void next() {
-        if (run.now() < silentUntil) {
-            run.step(silentUntil - run.now(), this::next);
+    private void performNextAction() {
+        if (run.now() < disconnectedUntil) {
+            run.scheduleUnlessStopped(disconnectedUntil - run.now(), this::performNextAction);
         } else if (random.chance(mortality)) {
-            run.step(random.between(1, 20) * SECONDS, () -> renew(random.chance(0.5)));
+            run.scheduleUnlessStopped(random.between(1, 20) * SECONDS, () -> renew(random.chance(0.5)));
         } else if (random.chance(DEREGISTERS)) {
             deregister();
         } else {
@@ -81,31 +87,33 @@ final class HeartbeatClient {
     private void renew(boolean registers) {
         // As in Consul, registering again restarts the time of a TTL check, but keeps its status.
         boolean promisesHealth = run.hasAtomicWrites() && !(registers && api == Api.CONSUL);
-        present.checker.sent();
-        Request request = registers ? api.register(present.who, ttlSeconds) : api.heartbeat(present.who);
+        current.checker.onRequestSent();
+        Request request = registers ? api.register(current.identity, ttlSeconds) : api.heartbeat(current.identity);
         clients.calls().send(request, response -> {
             boolean isAcknowledged = registers ? response.isOk() : api.acknowledgesHeartbeat(response);
-            present.checker.ended(response, isAcknowledged, promisesHealth);
+            current.checker.onResponse(response, isAcknowledged, promisesHealth);
             if (isAcknowledged) {
                 double share = isLate ? 0.85 + 0.12 * random.unit() : 0.1 + 0.3 * random.unit();
-                run.step(response.sentAt() + (long) (share * ttlSeconds * SECONDS) - run.now(), this::next);
+                run.scheduleUnlessStopped(
+                        response.sentAt() + (long) (share * ttlSeconds * SECONDS) - run.now(), this::performNextAction);
             } else {
-                run.step(random.between(50, 500) * MILLIS, () -> renew(registers || !response.isUnknown()));
+                run.scheduleUnlessStopped(
+                        random.between(50, 500) * MILLIS, () -> renew(registers || !response.isUnknown()));
             }
         });
     }
 
     private void deregister() {
-        Incarnation leaving = present;
+        Incarnation leaving = current;
         boolean wasAtomic = run.hasAtomicWrites();
-        leaving.checker.deregistering();
-        leaving.settings.deregistering(api.deregistrationClearsSettings());
-        clients.calls().send(api.deregister(leaving.who), response -> {
+        leaving.checker.onDeregistrationSent();
+        leaving.settings.onDeregistrationSent(api.deregistrationClearsSettings());
+        clients.calls().send(api.deregister(leaving.identity), response -> {
             if (response.isOk() && wasAtomic) {
-                leaving.settings.deregistered();
+                leaving.settings.onDeregistered();
             } else {
                 // The request, or its later steps at feature level 1, could still remove a new registration.
-                present = incarnation(leaving.number + 1);
+                current = newIncarnation(leaving.number + 1);
             }
             start();
         });

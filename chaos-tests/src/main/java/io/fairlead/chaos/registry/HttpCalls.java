@@ -1,6 +1,6 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fairlead.chaos.sim.Randomness;
@@ -27,34 +27,34 @@ final class HttpCalls {
     private static final Pattern UNEXPECTED_FAILURE = Pattern.compile("internal error|java\\.\\w+\\.");
     private static final RequestFields HEADERS = new FieldList(List.of(Map.entry("content-type", "application/json")));
 
-    private final Run run;
+    private final RunContext run;
     private final Servers servers;
     private final Randomness random;
     private int pending;
-    private long answered;
-    private long unknown;
+    private long responseCount;
+    private long unknownOutcomeCount;
 
-    HttpCalls(Run run, Servers servers) {
+    HttpCalls(RunContext run, Servers servers) {
         this.run = run;
         this.servers = servers;
         random = run.random("http");
     }
 
     /** Sends a request to a random running server. The callback is called once, asynchronously. */
-    void send(Request request, Consumer<Response> then) {
-        List<SimulatedServer> running = servers.running();
-        send(running.isEmpty() ? null : random.pick(running), request, then);
+    void send(Request request, Consumer<Response> callback) {
+        List<SimulatedServer> running = servers.runningServers();
+        send(running.isEmpty() ? null : random.pick(running), request, callback);
     }
 
-    void send(@Nullable SimulatedServer server, Request request, Consumer<Response> then) {
-        Call call = new Call(request, then);
+    void send(@Nullable SimulatedServer server, Request request, Consumer<Response> callback) {
+        Call call = new Call(request, callback);
         if (server != null) {
             run.cluster().trace().add(server.id(), "receives request:", request);
-            run.after(latency(), () -> server.eventLoop().execute(() -> call.handleAt(server)));
+            run.schedule(randomLatency(), () -> server.eventLoop().execute(() -> call.handleAt(server)));
         }
     }
 
-    private long latency() {
+    private long randomLatency() {
         return random.logUniform(MILLIS / 20, 3 * MILLIS);
     }
 
@@ -62,29 +62,29 @@ final class HttpCalls {
         return pending;
     }
 
-    long answered() {
-        return answered;
+    long responseCount() {
+        return responseCount;
     }
 
-    long unknown() {
-        return unknown;
+    long unknownOutcomeCount() {
+        return unknownOutcomeCount;
     }
 
     private final class Call implements Caller {
         private final Request request;
-        private final Consumer<Response> then;
+        private final Consumer<Response> callback;
         private final long sentAt = run.now();
         private final Worker.Timer timeout;
-        private Runnable onGivenUp = () -> {};
+        private Runnable onCancelled = () -> {};
         private boolean hasEnded;
 
-        Call(Request request, Consumer<Response> then) {
+        Call(Request request, Consumer<Response> callback) {
             this.request = request;
-            this.then = then;
+            this.callback = callback;
             pending++;
-            timeout = run.after(TIMEOUT, () -> {
-                end(new Response(0, "", sentAt));
-                onGivenUp.run();
+            timeout = run.schedule(TIMEOUT, () -> {
+                complete(new Response(0, "", sentAt));
+                onCancelled.run();
             });
         }
 
@@ -92,10 +92,11 @@ final class HttpCalls {
             var unused = CompletableFuture.completedFuture(server.routes())
                     .thenCompose(this::handle)
                     .exceptionally(WebErrors::of)
-                    .thenAccept(answer -> {
+                    .thenAccept(response -> {
                         if (server.isRunning()) {
-                            String body = new String(answer.content().plain(), UTF_8);
-                            run.after(latency(), () -> end(new Response(answer.status(), body, sentAt)));
+                            String body = new String(response.content().plain(), UTF_8);
+                            run.schedule(
+                                    randomLatency(), () -> complete(new Response(response.status(), body, sentAt)));
                         }
                     });
         }
@@ -115,24 +116,24 @@ final class HttpCalls {
                             this));
         }
 
-        private void end(Response response) {
+        private void complete(Response response) {
             if (hasEnded) {
                 return;
             }
             hasEnded = true;
             timeout.cancel();
             pending--;
-            answered += response.isUnknown() ? 0 : 1;
-            unknown += response.isUnknown() ? 1 : 0;
+            responseCount += response.isUnknown() ? 0 : 1;
+            unknownOutcomeCount += response.isUnknown() ? 1 : 0;
             run.cluster()
                     .scheduler()
-                    .note(31L * response.status() + response.body().length());
+                    .addToHash(31L * response.status() + response.body().length());
             run.cluster().trace().add(0, "response:", Map.entry(request, response));
             if (response.status() == 400
                     || UNEXPECTED_FAILURE.matcher(response.body()).find()) {
-                run.violated(Rule.R0, request + " got " + response);
+                run.reportViolation(Rule.R0, request + " got " + response);
             }
-            then.accept(response);
+            callback.accept(response);
         }
 
         @Override
@@ -150,7 +151,7 @@ final class HttpCalls {
             if (hasEnded) {
                 action.run();
             } else {
-                onGivenUp = action;
+                onCancelled = action;
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
-import static io.fairlead.chaos.registry.Run.SECONDS;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
 
 import io.fairlead.chaos.sim.Randomness;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ final class LockContenders {
     /** As in Consul, a session lives for twice its TTL. */
     private static final long LIFETIME = 2 * TTL;
 
-    private final Clients clients;
-    private final Run run;
+    private final ClientContext clients;
+    private final RunContext run;
     private final Randomness random;
     private final Map<String, Session> sessions = new HashMap<>();
     private final List<Session> holders = new ArrayList<>();
@@ -42,7 +42,7 @@ final class LockContenders {
         }
     }
 
-    LockContenders(Clients clients) {
+    LockContenders(ClientContext clients) {
         this.clients = clients;
         run = clients.run();
         random = run.random("locks");
@@ -50,40 +50,40 @@ final class LockContenders {
 
     void start() {
         for (int i = 0; i < CONTENDERS; i++) {
-            begin();
+            startContender();
         }
     }
 
-    private void pause(Runnable next) {
-        run.step(random.logUniform(100 * MILLIS, 3 * SECONDS), next);
+    private void runAfterRandomDelay(Runnable next) {
+        run.scheduleUnlessStopped(random.logUniform(100 * MILLIS, 3 * SECONDS), next);
     }
 
-    private void begin() {
-        pause(() -> create(this::acquire));
+    private void startContender() {
+        runAfterRandomDelay(() -> createSession(this::acquire));
     }
 
-    private void create(Consumer<Session> then) {
+    private void createSession(Consumer<Session> then) {
         boolean hasTtl = random.chance(0.6);
         String body = "{'LockDelay':'" + (random.chance(0.8) ? 0 : 1) + "s'" + (hasTtl ? ",'TTL':'10s'}" : "}");
         clients.calls().send(new Request("PUT", "/v1/session/create", body), response -> {
             if (!response.isOk()) {
-                pause(() -> create(then));
+                runAfterRandomDelay(() -> createSession(then));
                 return;
             }
             Session session = new Session(response.json().path("ID").asText(), hasTtl);
-            renewed(session, response);
+            recordRenewal(session, response);
             sessions.put(session.id, session);
             then.accept(session);
         });
     }
 
-    private void renewed(Session session, Response response) {
+    private void recordRenewal(Session session, Response response) {
         session.renewalSentAt = response.sentAt();
         session.lastPossibleRenewal = run.now();
     }
 
     private boolean isAlive(Session session) {
-        return !session.hasTtl || run.now() < session.renewalSentAt + run.atLeast(LIFETIME);
+        return !session.hasTtl || run.now() < session.renewalSentAt + run.minWithDrift(LIFETIME);
     }
 
     private void acquire(Session session) {
@@ -93,16 +93,18 @@ final class LockContenders {
         }
         Request acquire = new Request("PUT", LOCK + "?acquire=" + session.id);
         if (random.chance(0.15)) {
-            race(() -> clients.calls().send(acquire, any -> {}), () -> destroy(session, this::begin));
+            runConcurrently(
+                    () -> clients.calls().send(acquire, any -> {}),
+                    () -> destroySession(session, this::startContender));
             return;
         }
         clients.calls().send(acquire, response -> {
             if (!response.isOk()) {
-                destroy(session, this::begin);
+                destroySession(session, this::startContender);
             } else if (response.json().asBoolean()) {
-                hold(session);
+                onLockAcquired(session);
             } else {
-                pause(() -> acquire(session));
+                runAfterRandomDelay(() -> acquire(session));
             }
         });
     }
@@ -111,90 +113,91 @@ final class LockContenders {
         session.lastPossibleRenewal = Long.MAX_VALUE / 2;
         clients.calls().send(new Request("PUT", "/v1/session/renew/" + session.id), response -> {
             if (response.isOk()) {
-                renewed(session, response);
+                recordRenewal(session, response);
                 acquire(session);
                 return;
             }
             if (!response.isUnknown() && isAlive(session)) {
-                run.violated(Rule.R1, "session " + session.id + " has ended before its TTL");
+                run.reportViolation(Rule.R1, "session " + session.id + " has ended before its TTL");
             }
-            destroy(session, this::begin);
+            destroySession(session, this::startContender);
         });
     }
 
     /** Sends two requests within a few milliseconds, in either order. */
-    private void race(Runnable one, Runnable other) {
-        run.after(random.below(4 * MILLIS), one);
-        run.after(random.below(4 * MILLIS), other);
+    private void runConcurrently(Runnable first, Runnable other) {
+        run.schedule(random.below(4 * MILLIS), first);
+        run.schedule(random.below(4 * MILLIS), other);
     }
 
-    private void hold(Session session) {
+    private void onLockAcquired(Session session) {
         holders.removeIf(holder -> !isAlive(holder));
         if (!holders.isEmpty() && isAlive(session)) {
-            run.violated(Rule.R6, session.id + " has acquired the lock that " + holders.get(0).id + " holds");
+            run.reportViolation(Rule.R6, session.id + " has acquired the lock that " + holders.get(0).id + " holds");
         }
         holders.add(session);
         session.heldSince = run.now();
-        pause(() -> giveUp(session));
+        runAfterRandomDelay(() -> releaseLock(session));
     }
 
-    private void giveUp(Session session) {
+    private void releaseLock(Session session) {
         double choice = random.unit();
         if (choice < 0.03 && session.hasTtl) {
-            begin(); // The client crashes without releasing the lock, and restarts.
+            startContender(); // The client crashes without releasing the lock, and restarts.
         } else if (choice < 0.5) {
-            create(successor -> handOver(session, successor));
+            createSession(successor -> transferLock(session, successor));
         } else if (choice < 0.75) {
             holders.remove(session);
-            destroy(session, this::begin);
+            destroySession(session, this::startContender);
         } else {
             holders.remove(session);
             clients.calls().send(new Request("PUT", LOCK + "?release=" + session.id), response -> {
                 if (response.isOk()) {
-                    pause(() -> acquire(session));
+                    runAfterRandomDelay(() -> acquire(session));
                 } else {
-                    destroy(session, this::begin);
+                    destroySession(session, this::startContender);
                 }
             });
         }
     }
 
-    private void handOver(Session session, Session successor) {
+    private void transferLock(Session session, Session successor) {
         holders.remove(session);
-        Request handOver = Transactions.of(
-                Transactions.step("unlock", "lock", ",'Session':'" + session.id + "'"),
-                Transactions.step("lock", "lock", ",'Session':'" + successor.id + "'"));
-        race(
-                () -> clients.calls().send(handOver, response -> {
+        Request transferLock = TransactionClient.transactionRequest(
+                TransactionClient.operationJson("unlock", "lock", ",'Session':'" + session.id + "'"),
+                TransactionClient.operationJson("lock", "lock", ",'Session':'" + successor.id + "'"));
+        runConcurrently(
+                () -> clients.calls().send(transferLock, response -> {
                     if (response.isOk()) {
-                        hold(successor);
+                        onLockAcquired(successor);
                     } else {
-                        destroy(successor, this::begin);
+                        destroySession(successor, this::startContender);
                     }
                 }),
-                () -> destroy(session, () -> {}));
+                () -> destroySession(session, () -> {}));
     }
 
-    private void destroy(Session session, Runnable then) {
+    private void destroySession(Session session, Runnable then) {
         clients.calls().send(new Request("PUT", "/v1/session/destroy/" + session.id), response -> {
             if (!response.isOk()) {
-                pause(() -> destroy(session, then));
+                runAfterRandomDelay(() -> destroySession(session, then));
                 return;
             }
             session.destroyedAt = run.now();
-            writeFenced(session);
+            checkWriteIsFenced(session);
             checkHolder();
             then.run();
         });
     }
 
-    private void writeFenced(Session destroyed) {
-        Request write = Transactions.of(
-                Transactions.step("check-session", "lock", ",'Session':'" + destroyed.id + "'"),
-                Transactions.step("set", "guarded", ",'Flags':" + sessions.size()));
+    private void checkWriteIsFenced(Session destroyed) {
+        Request write = TransactionClient.transactionRequest(
+                TransactionClient.operationJson("check-session", "lock", ",'Session':'" + destroyed.id + "'"),
+                TransactionClient.operationJson("set", "guarded", ",'Flags':" + sessions.size()));
         clients.calls().send(write, response -> {
             if (response.isOk()) {
-                run.violated(Rule.R8, "a write that checks the destroyed session " + destroyed.id + " has succeeded");
+                run.reportViolation(
+                        Rule.R8, "a write that checks the destroyed session " + destroyed.id + " has succeeded");
             }
         });
     }
@@ -208,18 +211,21 @@ final class LockContenders {
             String shown =
                     response.isOk() ? response.json().path(0).path("Session").asText() : "";
             Session session = sessions.get(shown);
-            if (session != null && response.sentAt() >= endOf(session)) {
-                run.violated(Rule.R7, "the lock is held by " + shown + ", which ended by " + Run.time(endOf(session)));
+            if (session != null && response.sentAt() >= latestEndTime(session)) {
+                run.reportViolation(
+                        Rule.R7,
+                        "the lock is held by " + shown + ", which ended by "
+                                + RunContext.formatTime(latestEndTime(session)));
             }
             for (Session holder : holders) {
                 if (holder != session && isAlive(holder) && holder.heldSince < response.sentAt()) {
-                    run.violated(Rule.R6, holder.id + " has lost the lock to '" + shown + "'");
+                    run.reportViolation(Rule.R6, holder.id + " has lost the lock to '" + shown + "'");
                 }
             }
         });
     }
 
-    private long endOf(Session session) {
+    private long latestEndTime(Session session) {
         return session.hasTtl
                 ? Math.min(session.destroyedAt, clients.stability().deadline(session.lastPossibleRenewal, LIFETIME))
                 : session.destroyedAt;

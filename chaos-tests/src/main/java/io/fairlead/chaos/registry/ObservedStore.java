@@ -1,7 +1,7 @@
 package io.fairlead.chaos.registry;
 
 import io.fairlead.chaos.cluster.ForwardingMachine;
-import io.fairlead.chaos.kv.Tickets;
+import io.fairlead.chaos.kv.SnapshotReferences;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.raft.spi.Command;
@@ -13,16 +13,16 @@ import java.util.TreeMap;
 
 /** The real store of one process, which reports what it has applied. */
 final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
-    private final Tickets tickets;
-    private final Fleet fleet;
+    private final SnapshotReferences snapshotReferences;
+    private final InstanceTracker instanceTracker;
     private final long openedAtIndex;
     private Runnable beforeClose = () -> {};
     private boolean isClosed;
 
-    ObservedStore(KvStateMachine real, Tickets tickets, Fleet fleet) {
+    ObservedStore(KvStateMachine real, SnapshotReferences snapshotReferences, InstanceTracker instanceTracker) {
         super(real);
-        this.tickets = tickets;
-        this.fleet = fleet;
+        this.snapshotReferences = snapshotReferences;
+        this.instanceTracker = instanceTracker;
         openedAtIndex = real.store().appliedIndex();
     }
 
@@ -38,7 +38,7 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
             }
         });
         // The checker must see a change before any client receives its result.
-        fleet.applied(real().store(), termsUpToRevision);
+        instanceTracker.onEntriesApplied(delegate().store(), termsUpToRevision);
         for (int position = 0; position < applied.length; position++) {
             results.complete(position, applied[position]);
         }
@@ -55,12 +55,13 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
 
     @Override
     public Snapshot snapshot() {
-        return tickets.snapshot(super.snapshot(), real().store().currentRevision());
+        return snapshotReferences.wrapSnapshot(
+                super.snapshot(), delegate().store().currentRevision());
     }
 
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
-        try (InputStream carried = tickets.redeem(snapshot)) {
+        try (InputStream carried = snapshotReferences.openReferencedSnapshot(snapshot)) {
             super.restore(carried, lastIncludedIndex);
         }
     }

@@ -20,7 +20,7 @@ final class OperatorSettings {
         WEIGHT,
         METADATA;
 
-        boolean isShownBy(Instance record) {
+        boolean isSetIn(Instance record) {
             return switch (this) {
                 case STATUS -> record.override() == InstanceStatus.OUT_OF_SERVICE;
                 case DRAIN -> record.status() == InstanceStatus.DRAINING;
@@ -30,8 +30,8 @@ final class OperatorSettings {
         }
     }
 
-    private final Clients clients;
-    private final Api.Identity who;
+    private final ClientContext clients;
+    private final Api.Identity identity;
 
     /**
      * The expected state of each operator setting. A setting is absent while a change is in flight or has an unknown
@@ -44,69 +44,69 @@ final class OperatorSettings {
     private boolean isDeregistering;
     private boolean deregistrationClears;
 
-    OperatorSettings(Clients clients, Api.Identity who) {
+    OperatorSettings(ClientContext clients, Api.Identity identity) {
         this.clients = clients;
-        this.who = who;
+        this.identity = identity;
         EnumSet.allOf(Setting.class).forEach(setting -> expected.put(setting, false));
     }
 
     /** Sets or undoes a random setting, through a random API that supports it. */
-    void changeOne(Randomness random) {
+    void toggleRandomSetting(Randomness random) {
         Setting setting = random.pick(List.of(Setting.values()));
-        Boolean was = isDeregistering ? null : expected.remove(setting);
-        if (was == null) {
+        Boolean wasSet = isDeregistering ? null : expected.remove(setting);
+        if (wasSet == null) {
             return;
         }
         changing.add(setting);
-        clients.calls().send(random.pick(was ? undo(setting) : set(setting)), response -> {
+        clients.calls().send(random.pick(wasSet ? requestsToUndo(setting) : requestsToSet(setting)), response -> {
             changing.remove(setting);
             if (response.isUnknown()) {
                 abandoned.add(setting);
             } else if (!abandoned.contains(setting)) {
-                expected.put(setting, response.isOk() != was);
-                check(clients.fleet().record(who.id()));
+                expected.put(setting, response.isOk() != wasSet);
+                check(clients.instanceTracker().committedRecord(identity.id()));
             }
         });
     }
 
-    private List<Request> set(Setting setting) {
-        String nacos = Api.NACOS_INSTANCE + who.nacosQuery();
+    private List<Request> requestsToSet(Setting setting) {
+        String nacos = Api.NACOS_INSTANCE + identity.nacosQuery();
         return switch (setting) {
             case STATUS ->
                 List.of(
-                        new Request("PUT", who.nativePath() + "/status?value=OUT_OF_SERVICE"),
-                        new Request("PUT", who.eurekaPath() + "/status?value=OUT_OF_SERVICE"),
+                        new Request("PUT", identity.nativePath() + "/status?value=OUT_OF_SERVICE"),
+                        new Request("PUT", identity.eurekaPath() + "/status?value=OUT_OF_SERVICE"),
                         new Request("PUT", nacos + "&enabled=false"));
-            case DRAIN -> List.of(new Request("POST", who.nativePath() + "/drain"));
+            case DRAIN -> List.of(new Request("POST", identity.nativePath() + "/drain"));
             case WEIGHT ->
                 List.of(
-                        new Request("PATCH", who.nativePath(), "{'weight':" + WEIGHT + "}"),
+                        new Request("PATCH", identity.nativePath(), "{'weight':" + WEIGHT + "}"),
                         new Request("PUT", nacos + "&weight=" + WEIGHT));
             case METADATA ->
                 List.of(
-                        new Request("PATCH", who.nativePath(), "{'metadata':{'canary':'yes'}}"),
-                        new Request("PUT", who.eurekaPath() + "/metadata?canary=yes"));
+                        new Request("PATCH", identity.nativePath(), "{'metadata':{'canary':'yes'}}"),
+                        new Request("PUT", identity.eurekaPath() + "/metadata?canary=yes"));
         };
     }
 
-    private List<Request> undo(Setting setting) {
+    private List<Request> requestsToUndo(Setting setting) {
         return List.of(
                 switch (setting) {
-                    case STATUS -> new Request("DELETE", who.nativePath() + "/status");
-                    case DRAIN -> new Request("DELETE", who.nativePath() + "/drain");
-                    case WEIGHT -> new Request("DELETE", who.nativePath() + "/overrides?field=weight");
-                    case METADATA -> new Request("PATCH", who.nativePath(), "{'metadata':{'canary':null}}");
+                    case STATUS -> new Request("DELETE", identity.nativePath() + "/status");
+                    case DRAIN -> new Request("DELETE", identity.nativePath() + "/drain");
+                    case WEIGHT -> new Request("DELETE", identity.nativePath() + "/overrides?field=weight");
+                    case METADATA -> new Request("PATCH", identity.nativePath(), "{'metadata':{'canary':null}}");
                 });
     }
 
     /** Suspends the checks until the instance's deregistration is acknowledged. */
-    void deregistering(boolean clearsSettings) {
+    void onDeregistrationSent(boolean clearsSettings) {
         isDeregistering = true;
         deregistrationClears = clearsSettings;
         abandoned.addAll(changing);
     }
 
-    void deregistered() {
+    void onDeregistered() {
         isDeregistering = false;
         if (deregistrationClears) {
             expected.replaceAll((setting, isSet) -> false);
@@ -118,9 +118,9 @@ final class OperatorSettings {
             return;
         }
         expected.forEach((setting, isSet) -> {
-            if (setting.isShownBy(record) != isSet) {
-                String what = isSet ? " has lost its " : " still has its undone ";
-                clients.run().violated(Rule.R5, who.id() + what + setting);
+            if (setting.isSetIn(record) != isSet) {
+                String description = isSet ? " has lost its " : " still has its undone ";
+                clients.run().reportViolation(Rule.R5, identity.id() + description + setting);
             }
         });
     }

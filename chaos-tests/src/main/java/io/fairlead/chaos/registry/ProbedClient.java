@@ -1,8 +1,8 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
-import static io.fairlead.chaos.registry.Run.SECONDS;
-import static io.fairlead.chaos.registry.Run.time;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
+import static io.fairlead.chaos.registry.RunContext.formatTime;
 
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.server.service.registry.Instance;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * or enough consecutive probes fail. It may be removed only after probes have failed for {@code leaveAfterSeconds}. In
  * both cases a single process must have seen the failures.
  */
-final class ProbedClient implements Fleet.Checker {
+final class ProbedClient implements InstanceTracker.Checker {
     /** How long a probe takes at most. */
     static final long TIMEOUT = SECONDS;
 
@@ -24,17 +24,17 @@ final class ProbedClient implements Fleet.Checker {
 
     private static final int INTERVAL_SECONDS = 1;
 
-    private final Clients clients;
-    private final Run run;
+    private final ClientContext clients;
+    private final RunContext run;
     private final Randomness random;
-    private final Api.Identity who;
+    private final Api.Identity identity;
     private final int failures;
     private final int leaveAfterSeconds;
 
     /** The probe failures that each process has seen since the instance last became healthy. */
-    private final Map<String, Evidence> evidence = new HashMap<>();
+    private final Map<String, ProbeHistory> probeHistories = new HashMap<>();
 
-    private boolean works = true;
+    private boolean isHealthy = true;
     private long changedAt;
     private long registeredAt;
 
@@ -42,52 +42,52 @@ final class ProbedClient implements Fleet.Checker {
      * The current streak of failed probes, and the longest streak so far. The longest is kept because a status change
      * may be committed after a later probe.
      */
-    private static final class Evidence {
+    private static final class ProbeHistory {
         private int failed;
         private long failingSince;
         private int mostFailed;
         private long longestFailing;
     }
 
-    ProbedClient(Clients clients, int number) {
+    ProbedClient(ClientContext clients, int number) {
         this.clients = clients;
         run = clients.run();
-        who = Api.NATIVE.identity("probed" + number, 0, "10.0.2." + number, 80);
-        random = run.random(who.id());
+        identity = Api.NATIVE.identity("probed" + number, 0, "10.0.2." + number, 80);
+        random = run.random(identity.id());
         failures = random.between(1, 2);
         leaveAfterSeconds = random.between(2, 4);
     }
 
     void start() {
-        clients.fleet().addProbed(who.id(), this);
+        clients.instanceTracker().addProbedClient(identity.id(), this);
         register();
-        run.step(random.between(2, 8) * SECONDS, this::toggle);
+        run.scheduleUnlessStopped(random.between(2, 8) * SECONDS, this::toggleHealth);
     }
 
-    private void toggle() {
-        works = !works;
+    private void toggleHealth() {
+        isHealthy = !isHealthy;
         changedAt = run.now();
-        if (works && clients.fleet().record(who.id()) == null) {
+        if (isHealthy && clients.instanceTracker().committedRecord(identity.id()) == null) {
             register();
         }
-        run.step(random.between(500, works ? 6_000 : 10_000) * MILLIS, this::toggle);
+        run.scheduleUnlessStopped(random.between(500, isHealthy ? 6_000 : 10_000) * MILLIS, this::toggleHealth);
     }
 
     private void register() {
         String body = ("{'host':'%s','port':%s,'ttlSeconds':0,'check':{'kind':'tcp','intervalSeconds':%s,"
                         + "'timeoutSeconds':1,'failures':%s,'leaveAfterSeconds':%s}}")
-                .formatted(who.host(), who.port(), INTERVAL_SECONDS, failures, leaveAfterSeconds);
-        clients.calls().send(new Request("PUT", who.nativePath(), body), response -> {
+                .formatted(identity.host(), identity.port(), INTERVAL_SECONDS, failures, leaveAfterSeconds);
+        clients.calls().send(new Request("PUT", identity.nativePath(), body), response -> {
             if (!response.isOk()) {
-                run.step(500 * MILLIS, this::register);
+                run.scheduleUnlessStopped(500 * MILLIS, this::register);
             }
         });
     }
 
     /** Returns whether the probe succeeds. */
-    boolean onProbe(String process) {
-        Evidence seen = evidence.computeIfAbsent(process, any -> new Evidence());
-        if (works) {
+    boolean handleProbe(String process) {
+        ProbeHistory seen = probeHistories.computeIfAbsent(process, any -> new ProbeHistory());
+        if (isHealthy) {
             seen.failed = 0;
             return true;
         }
@@ -101,27 +101,30 @@ final class ProbedClient implements Fleet.Checker {
 
     @Override
     public void onCommitted(@Nullable Instance before, @Nullable Instance after, long term) {
-        long longestFailing = evidence.values().stream()
+        long longestFailing = probeHistories.values().stream()
                 .mapToLong(seen -> seen.longestFailing)
                 .max()
                 .orElse(0);
-        int mostFailed = evidence.values().stream()
+        int mostFailed = probeHistories.values().stream()
                 .mapToInt(seen -> seen.mostFailed)
                 .max()
                 .orElse(0);
         if (before == null) {
             registeredAt = run.now();
-            evidence.clear();
+            probeHistories.clear();
         } else if (after == null) {
-            if (isStrict() && longestFailing < run.atLeast(leaveAfterSeconds * SECONDS)) {
-                violated("was removed in term " + term + ", after one process saw it fail for " + time(longestFailing));
+            if (requiresProbeEvidence() && longestFailing < run.minWithDrift(leaveAfterSeconds * SECONDS)) {
+                reportViolation("was removed in term " + term + ", after one process saw it fail for "
+                        + formatTime(longestFailing));
             }
         } else if (before.healthy() && !after.healthy()) {
-            if (isStrict() && mostFailed < (before.checks().get(0).output().isEmpty() ? 1 : failures)) {
-                violated("was marked in term " + term + ", after one process saw " + mostFailed + " failed probes");
+            if (requiresProbeEvidence()
+                    && mostFailed < (before.checks().get(0).output().isEmpty() ? 1 : failures)) {
+                reportViolation(
+                        "was marked in term " + term + ", after one process saw " + mostFailed + " failed probes");
             }
         } else if (!before.healthy() && after.healthy()) {
-            for (Evidence seen : evidence.values()) {
+            for (ProbeHistory seen : probeHistories.values()) {
                 seen.mostFailed = seen.failed;
                 seen.longestFailing = 0;
             }
@@ -132,29 +135,31 @@ final class ProbedClient implements Fleet.Checker {
      * Returns whether status changes must be justified by probes. That holds only from feature level 2, where they
      * carry the leader's term.
      */
-    private boolean isStrict() {
+    private boolean requiresProbeEvidence() {
         return run.hasAtomicWritesSince(
                 run.now() - 2 * run.cluster().config().requestTimeout().toNanos());
     }
 
-    private void violated(String what) {
-        run.violated(
-                Rule.R4, who.id() + " " + what + "; it " + (works ? "works" : "fails") + " since " + time(changedAt));
+    private void reportViolation(String description) {
+        run.reportViolation(
+                Rule.R4,
+                identity.id() + " " + description + "; it " + (isHealthy ? "works" : "fails") + " since "
+                        + formatTime(changedAt));
     }
 
     @Override
     public void checkDeadlines() {
         long perProbe = INTERVAL_SECONDS * SECONDS + TIMEOUT;
-        long timeout = works ? perProbe : (failures + 1) * perProbe + leaveAfterSeconds * SECONDS;
+        long timeout = isHealthy ? perProbe : (failures + 1) * perProbe + leaveAfterSeconds * SECONDS;
         if (awaitsDetection()
                 && run.now() > clients.stability().deadline(Math.max(changedAt, registeredAt), timeout + TAKEOVER)) {
-            violated(works ? "is still unhealthy" : "is still registered");
+            reportViolation(isHealthy ? "is still unhealthy" : "is still registered");
         }
     }
 
     @Override
     public boolean awaitsDetection() {
-        Instance record = clients.fleet().record(who.id());
-        return record != null && !(works && record.healthy());
+        Instance record = clients.instanceTracker().committedRecord(identity.id());
+        return record != null && !(isHealthy && record.healthy());
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
-import static io.fairlead.chaos.registry.Run.SECONDS;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
 
 import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.Simulation;
@@ -58,9 +58,9 @@ public final class RegistrySimulation {
      * @throws IllegalArgumentException if the limits name a fault that this simulation does not have
      */
     public static Scenario scenario(long seed, Scenario.Limits limits) {
-        Scenario usual = Scenario.of(seed, limits);
+        Scenario baseScenario = Scenario.of(seed, limits);
         Randomness random = Randomness.of(seed, "registry scenario");
-        Set<FaultKind> kinds = kinds(usual, random);
+        Set<FaultKind> kinds = chooseFaultKinds(baseScenario, random);
         int voters = random.pick(List.of(1, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5));
         long duration = random.between(25, 40) * SECONDS;
         List<Fault> faults = FaultPlan.draw(seed, kinds, duration / STRETCH).faults().stream()
@@ -75,25 +75,25 @@ public final class RegistrySimulation {
                 .toList();
         return new Scenario(
                 seed,
-                usual.profile(),
-                voters >= limits.minVoters() && voters <= limits.maxVoters() ? voters : usual.voters(),
+                baseScenario.profile(),
+                voters >= limits.minVoters() && voters <= limits.maxVoters() ? voters : baseScenario.voters(),
                 0,
                 kinds.contains(FaultKind.CLOCK_DRIFT) ? 0.02 : 0.0001,
-                config(random),
-                usual.load(),
+                randomConfig(random),
+                baseScenario.load(),
                 duration,
                 new FaultPlan(faults, faults.size()),
                 limits,
                 0);
     }
 
-    private static Set<FaultKind> kinds(Scenario usual, Randomness random) {
-        Set<FaultKind> asked = usual.limits().kinds();
-        if (asked.size() < FaultKind.values().length) {
-            if (!KINDS.containsAll(asked)) {
+    private static Set<FaultKind> chooseFaultKinds(Scenario baseScenario, Randomness random) {
+        Set<FaultKind> requested = baseScenario.limits().kinds();
+        if (requested.size() < FaultKind.values().length) {
+            if (!KINDS.containsAll(requested)) {
                 throw new IllegalArgumentException("the registry is simulated with these faults only: " + KINDS);
             }
-            return asked;
+            return requested;
         }
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         for (FaultKind kind : KINDS) {
@@ -102,14 +102,14 @@ public final class RegistrySimulation {
                 case PROC_CRASH, PART_ISOLATE -> 0.3;
                 default -> 0.12;
             };
-            if (usual.profile() != Scenario.Profile.CALM && random.chance(chance)) {
+            if (baseScenario.profile() != Scenario.Profile.CALM && random.chance(chance)) {
                 kinds.add(kind);
             }
         }
         return kinds;
     }
 
-    private static RaftConfig config(Randomness random) {
+    private static RaftConfig randomConfig(Randomness random) {
         long election = random.between(400, 1_000);
         RaftConfig.Builder config = RaftConfig.builder()
                 .electionTimeout(Duration.ofMillis(election))

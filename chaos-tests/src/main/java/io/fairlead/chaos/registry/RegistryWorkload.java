@@ -1,7 +1,7 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
-import static io.fairlead.chaos.registry.Run.SECONDS;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
 
 import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.cluster.SimCluster;
@@ -24,9 +24,9 @@ import java.util.List;
 final class RegistryWorkload implements Workload<KvResult> {
     private static final long CHECK_INTERVAL = 100 * MILLIS;
 
-    private final Run run;
+    private final RunContext run;
     private final Servers servers;
-    private final Clients clients;
+    private final ClientContext clients;
     private final Randomness random;
     private final long duration;
     private final List<HeartbeatClient> instances = new ArrayList<>();
@@ -35,15 +35,15 @@ final class RegistryWorkload implements Workload<KvResult> {
     RegistryWorkload(Scenario scenario, SimCluster<KvResult> cluster, Servers servers) {
         this.servers = servers;
         duration = scenario.faultyTime();
-        run = new Run(cluster, scenario.maxDrift());
+        run = new RunContext(cluster, scenario.maxDrift());
         random = run.random("registry workload");
-        clients = new Clients(
+        clients = new ClientContext(
                 run,
                 new HttpCalls(run, servers),
-                new Fleet(run),
-                new Stability(run, scenario.plan().faults()));
+                new InstanceTracker(run),
+                new StabilityTracker(run, scenario.plan().faults()));
         locks = new LockContenders(clients);
-        servers.attach(run, clients.fleet());
+        servers.attach(run, clients.instanceTracker());
     }
 
     @Override
@@ -59,12 +59,12 @@ final class RegistryWorkload implements Workload<KvResult> {
             new CrashLoopClient(clients).start();
         }
         if (random.chance(0.2)) {
-            run.step(random.below(duration), () -> {
+            run.scheduleUnlessStopped(random.below(duration), () -> {
                 long end = run.now() + random.between(5, 25) * SECONDS;
-                instances.forEach(instance -> instance.silenceUntil(end));
+                instances.forEach(instance -> instance.disconnectUntil(end));
             });
         }
-        run.step(random.chance(0.25) ? random.below(duration) : 0, this::raiseFeatureLevel);
+        run.scheduleUnlessStopped(random.chance(0.25) ? random.below(duration) : 0, this::raiseFeatureLevel);
         checkDeadlines();
     }
 
@@ -74,31 +74,31 @@ final class RegistryWorkload implements Workload<KvResult> {
      */
     private void raiseFeatureLevel() {
         if (run.hasAtomicWrites()) {
-            operate();
+            changeOperatorSetting();
             locks.start();
-            new Transactions(clients).start();
+            new TransactionClient(clients).start();
             return;
         }
-        List<SimulatedServer> running = servers.running();
+        List<SimulatedServer> running = servers.runningServers();
         if (!running.isEmpty()) {
             RaiseFeatureLevelRequest raise = RaiseFeatureLevelRequest.newBuilder()
                     .setLevel(FeatureLevel.ATOMIC_WRITES)
                     .build();
             var unused = random.pick(running).replica().write(Caller.SERVER, KvCommand.Kind.RAISE_FEATURE_LEVEL, raise);
         }
-        run.step(300 * MILLIS, this::raiseFeatureLevel);
+        run.scheduleUnlessStopped(300 * MILLIS, this::raiseFeatureLevel);
     }
 
-    private void operate() {
-        random.pick(instances).settings().changeOne(random);
-        run.step(random.exponential(700.0 * MILLIS), this::operate);
+    private void changeOperatorSetting() {
+        random.pick(instances).settings().toggleRandomSetting(random);
+        run.scheduleUnlessStopped(random.exponential(700.0 * MILLIS), this::changeOperatorSetting);
     }
 
     private void checkDeadlines() {
         clients.stability().update();
-        clients.fleet().checkDeadlines();
-        servers.running().forEach(SimulatedServer::prepareIfStopping);
-        run.after(CHECK_INTERVAL, this::checkDeadlines);
+        clients.instanceTracker().checkDeadlines();
+        servers.runningServers().forEach(SimulatedServer::checkpointLeasesIfStopping);
+        run.schedule(CHECK_INTERVAL, this::checkDeadlines);
     }
 
     @Override
@@ -108,7 +108,7 @@ final class RegistryWorkload implements Workload<KvResult> {
 
     @Override
     public int pending() {
-        return clients.calls().pending() + clients.fleet().awaitingDetection();
+        return clients.calls().pending() + clients.instanceTracker().countAwaitingDetection();
     }
 
     @Override
@@ -119,32 +119,33 @@ final class RegistryWorkload implements Workload<KvResult> {
 
     @Override
     public void readEverywhere() {
-        for (SimulatedServer server : servers.running()) {
+        for (SimulatedServer server : servers.runningServers()) {
             for (HeartbeatClient instance : instances) {
                 String service = instance.service();
                 clients.calls().send(server, new Request("GET", Api.SERVICES + service + "?consistent"), response -> {
-                    List<String> committed = clients.fleet().idsOf(service);
-                    if (!response.isOk() || !listed(response).equals(committed)) {
-                        run.violated(Rule.R9, "member " + server.id() + " lists " + response + ", not " + committed);
+                    List<String> committed = clients.instanceTracker().idsOf(service);
+                    if (!response.isOk() || !listedInstanceIds(response).equals(committed)) {
+                        run.reportViolation(
+                                Rule.R9, "member " + server.id() + " lists " + response + ", not " + committed);
                     }
                 });
             }
         }
     }
 
-    private static List<String> listed(Response response) {
+    private static List<String> listedInstanceIds(Response response) {
         return response.json()
                 .path("instances")
                 .valueStream()
-                .map(one -> one.path("id").asText())
+                .map(first -> first.path("id").asText())
                 .sorted()
                 .toList();
     }
 
     @Override
-    public boolean alike(StateMachine<KvResult> one, StateMachine<KvResult> other) {
-        return ((ObservedStore) one).real().store().hash()
-                == ((ObservedStore) other).real().store().hash();
+    public boolean alike(StateMachine<KvResult> first, StateMachine<KvResult> other) {
+        return ((ObservedStore) first).delegate().store().hash()
+                == ((ObservedStore) other).delegate().store().hash();
     }
 
     /** Does nothing, because all rules are checked during the run. */
@@ -153,12 +154,12 @@ final class RegistryWorkload implements Workload<KvResult> {
 
     @Override
     public long acknowledged() {
-        return clients.calls().answered();
+        return clients.calls().responseCount();
     }
 
     @Override
     public String summary() {
-        return clients.calls().answered() + " answered, " + clients.calls().unknown() + " unknown";
+        return clients.calls().responseCount() + " answered, " + clients.calls().unknownOutcomeCount() + " unknown";
     }
 
     @Override

@@ -23,8 +23,8 @@ final class Servers implements AutoCloseable {
     private final StoreFiles files = new StoreFiles();
     private final StoreFiles.Loss loss;
     private final Map<Long, SimulatedServer> servers = new TreeMap<>();
-    private @Nullable Run run;
-    private @Nullable Fleet fleet;
+    private @Nullable RunContext run;
+    private @Nullable InstanceTracker instanceTracker;
 
     Servers(long seed) throws IOException {
         loss = Randomness.of(seed, "stores").chance(LOSES_UNFLUSHED)
@@ -33,27 +33,27 @@ final class Servers implements AutoCloseable {
     }
 
     /** Sets the run's context and instance tracker. Must be called before the first member starts. */
-    void attach(Run begun, Fleet observer) {
-        run = begun;
-        fleet = observer;
+    void attach(RunContext context, InstanceTracker observer) {
+        run = context;
+        instanceTracker = observer;
     }
 
     /** Opens the state machine of a starting member, and schedules its server to start once the Raft group is open. */
     ObservedStore restart(long id) {
-        Run begun = requireNonNull(run);
-        Fleet observer = requireNonNull(fleet);
-        ObservedStore store = new ObservedStore(files.restart(id, loss), files.tickets(), observer);
-        SimMember<KvResult> member = begun.cluster().member(id);
-        begun.after(0, () -> {
+        RunContext context = requireNonNull(run);
+        InstanceTracker observer = requireNonNull(instanceTracker);
+        ObservedStore store = new ObservedStore(files.restart(id, loss), files.snapshotReferences(), observer);
+        SimMember<KvResult> member = context.cluster().member(id);
+        context.schedule(0, () -> {
             if (member.machine() == store && !store.isClosed()) {
-                servers.put(id, new SimulatedServer(begun, member, store, observer));
+                servers.put(id, new SimulatedServer(context, member, store, observer));
             }
         });
         return store;
     }
 
     /** The servers that accept requests, by member id. */
-    List<SimulatedServer> running() {
+    List<SimulatedServer> runningServers() {
         return servers.values().stream().filter(SimulatedServer::isRunning).toList();
     }
 

@@ -57,7 +57,7 @@ final class SimulatedServer {
 
     private final SimMember<KvResult> member;
     private final ObservedStore store;
-    private final Fleet fleet;
+    private final InstanceTracker instanceTracker;
     private final Randomness random;
     private final List<Worker> workers = new ArrayList<>();
     private final WebRoutes routes = new WebRoutes();
@@ -65,31 +65,31 @@ final class SimulatedServer {
     private final Replica replica;
     private boolean isLeaving;
 
-    SimulatedServer(Run run, SimMember<KvResult> member, ObservedStore store, Fleet fleet) {
+    SimulatedServer(RunContext run, SimMember<KvResult> member, ObservedStore store, InstanceTracker instanceTracker) {
         this.member = member;
         this.store = store;
-        this.fleet = fleet;
-        random = run.random("server " + member.id() + "/" + member.life());
+        this.instanceTracker = instanceTracker;
+        random = run.random("server " + member.id() + "/" + member.processRun());
         eventLoop = startWorker("http");
         store.beforeClose(() -> workers.forEach(Worker::close));
-        store.real().watches().start(this::startWorker);
+        store.delegate().watches().start(this::startWorker);
 
         RaftGroup<KvResult> group = requireNonNull(member.group());
         RaftConfig config = run.cluster().config();
-        KvStore kv = store.real().store();
+        KvStore kv = store.delegate().store();
         Clock clock = new WallClock(member.clock(), ZoneOffset.UTC);
         RegistryRules rules = new RegistryRules(
                 true,
                 RegistryRules.DEFAULTS.thresholdPercent(),
-                Fleet.TOLERATED_LOSSES,
-                Duration.ofNanos(Fleet.LOSS_WINDOW),
-                Duration.ofNanos(Fleet.MAX_SELF_PRESERVATION),
+                InstanceTracker.TOLERATED_LOSSES,
+                Duration.ofNanos(InstanceTracker.LOSS_WINDOW),
+                Duration.ofNanos(InstanceTracker.MAX_SELF_PRESERVATION),
                 RegistryRules.DEFAULTS.overrideRetention());
         SelfPreservation selfPreservation = new SelfPreservation(rules, member.clock(), kv);
         Tokens tokens = Tokens.of("simple", TOKEN_TTL, clock);
         replica = new Replica(
                 group,
-                store.real(),
+                store.delegate(),
                 new LeaseKeeper(group, kv, this::startWorker, member.clock(), config, selfPreservation),
                 new Members(group, kv, config.requestTimeout(), "http://"),
                 new Quota(group, kv, this::startWorker, NO_QUOTA),
@@ -131,16 +131,16 @@ final class SimulatedServer {
     }
 
     private CompletionStage<ProbeResult> probe(Instance instance) {
-        boolean succeeds = fleet.probe(instance.id(), member.id() + "/" + member.life());
+        boolean succeeds = instanceTracker.probe(instance.id(), member.id() + "/" + member.processRun());
         CompletableFuture<ProbeResult> result = new CompletableFuture<>();
         eventLoop.schedule(
-                random.logUniform(Run.MILLIS, ProbedClient.TIMEOUT),
+                random.logUniform(RunContext.MILLIS, ProbedClient.TIMEOUT),
                 () -> result.complete(succeeds ? ProbeResult.passing("connected") : ProbeResult.critical("refused")));
         return result;
     }
 
     /** If the member was asked to stop, checkpoints the leases for the next leader, as a real server does then. */
-    void prepareIfStopping() {
+    void checkpointLeasesIfStopping() {
         if (member.isStopping() && !isLeaving) {
             isLeaving = true;
             var unused = replica.prepareToLeave();

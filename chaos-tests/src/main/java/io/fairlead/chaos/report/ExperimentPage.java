@@ -63,101 +63,111 @@ public final class ExperimentPage {
     }
 
     /** Renders the page as HTML. */
-    public String html() {
+    public String renderHtml() {
         out.setLength(0);
         out.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")
                 .append("<meta http-equiv=\"Content-Security-Policy\"")
                 .append(" content=\"default-src 'none'; style-src 'unsafe-inline'\"><title>")
-                .append(Html.escaped(head.lines().findFirst().orElse("an experiment")))
+                .append(Html.escape(head.lines().findFirst().orElse("an experiment")))
                 .append("</title><style>\n")
                 .append(STYLE)
                 .append("</style></head><body>\n<pre>")
-                .append(Html.escaped(head))
+                .append(Html.escape(head))
                 .append("</pre>\n");
         out.append(LEGEND);
         int latencies = LANE * (lanes.size() + 1) + SPACE;
         int counts = latencies + PLOT + SPACE;
         int height = counts + PLOT + SPACE;
-        add("<svg width=\"%d\" height=\"%d\">%n", LEFT + WIDTH + 10, height);
-        faults(height);
+        appendFormatted("<svg width=\"%d\" height=\"%d\">%n", LEFT + WIDTH + 10, height);
+        drawFaults(height);
         drawOutages(LANE * lanes.size());
-        latencies(latencies);
-        counts(counts);
-        seconds(height);
+        drawLatencies(latencies);
+        drawThroughput(counts);
+        drawTimeAxis(height);
         out.append("</svg>\n<table>\n<tr><th>Start</th><th>Duration</th><th>Outage with a majority</th>")
                 .append("<th>Outage without a majority</th><th>Fault</th><th>Details</th></tr>\n");
         for (Fault fault : report.faults()) {
-            add("<tr><td>%.1f s</td><td>%.1f s</td>", fault.struck() / 1e9, (fault.healed() - fault.struck()) / 1e9);
-            add(
+            appendFormatted(
+                    "<tr><td>%.1f s</td><td>%.1f s</td>",
+                    fault.injectedAt() / 1e9, (fault.healedAt() - fault.injectedAt()) / 1e9);
+            appendFormatted(
                     "<td>%,d ms</td><td>%,d ms</td>",
                     report.timeline().longestOutage(fault, true).toMillis(),
                     report.timeline().longestOutage(fault, false).toMillis());
-            add("<td>%s</td><td>%s</td></tr>%n", Html.escaped(fault.nemesis()), Html.escaped(fault.what()));
+            appendFormatted(
+                    "<td>%s</td><td>%s</td></tr>%n", Html.escape(fault.nemesis()), Html.escape(fault.description()));
         }
         return out.append("</table></body></html>\n").toString();
     }
 
-    private void add(String format, Object... values) {
+    private void appendFormatted(String format, Object... values) {
         out.append(String.format(Locale.ROOT, format, values));
     }
 
-    private double x(long nanos) {
-        return LEFT + column * nanos / report.timeline().slice().toNanos();
+    private double xForTime(long nanos) {
+        return LEFT + column * nanos / report.timeline().sliceDuration().toNanos();
     }
 
-    private void faults(int height) {
+    private void drawFaults(int height) {
         for (int lane = 0; lane < lanes.size(); lane++) {
-            add("<text x=\"0\" y=\"%d\">%s</text>%n", LANE * lane + 13, Html.escaped(lanes.get(lane)));
+            appendFormatted("<text x=\"0\" y=\"%d\">%s</text>%n", LANE * lane + 13, Html.escape(lanes.get(lane)));
         }
         for (Fault fault : report.faults()) {
-            double from = x(fault.struck());
-            double width = Math.max(1, x(fault.healed()) - from);
+            double from = xForTime(fault.injectedAt());
+            double width = Math.max(1, xForTime(fault.healedAt()) - from);
             int y = LANE * lanes.indexOf(fault.nemesis());
-            add("<rect class=\"band\" x=\"%.1f\" y=\"0\" width=\"%.1f\" height=\"%d\"/>", from, width, height - SPACE);
-            add("<rect class=\"fault\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\">", from, y, width, LANE - 3);
-            add("<title>%s</title></rect>%n", Html.escaped(fault.what()));
+            appendFormatted(
+                    "<rect class=\"band\" x=\"%.1f\" y=\"0\" width=\"%.1f\" height=\"%d\"/>",
+                    from, width, height - SPACE);
+            appendFormatted(
+                    "<rect class=\"fault\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\">",
+                    from, y, width, LANE - 3);
+            appendFormatted("<title>%s</title></rect>%n", Html.escape(fault.description()));
         }
     }
 
     private void drawOutages(int top) {
-        add("<text x=\"0\" y=\"%d\">outages</text>%n", top + 13);
+        appendFormatted("<text x=\"0\" y=\"%d\">outages</text>%n", top + 13);
         List<Timeline.Outage> outages = report.faults().stream()
                 .flatMap(fault -> report.timeline().outagesDuring(fault).stream())
                 .distinct()
                 .toList();
         for (Timeline.Outage outage : outages) {
-            double from = x(outage.from());
-            double width = x(outage.to()) - from;
-            add("<rect class=\"%s\"", outage.hasMajority() ? "with-majority" : "no-majority");
-            add(" x=\"%.1f\" y=\"%d\" width=\"%.2f\" height=\"%d\">", from, top, width, LANE - 3);
-            add(
+            double from = xForTime(outage.from());
+            double width = xForTime(outage.to()) - from;
+            appendFormatted("<rect class=\"%s\"", outage.hasMajority() ? "with-majority" : "no-majority");
+            appendFormatted(" x=\"%.1f\" y=\"%d\" width=\"%.2f\" height=\"%d\">", from, top, width, LANE - 3);
+            appendFormatted(
                     "<title>%,d ms %s a majority</title></rect>%n",
                     outage.length().toMillis(), outage.hasMajority() ? "with" : "without");
         }
     }
 
-    private void latencies(int top) {
-        add("<text x=\"0\" y=\"%d\">latency</text>%n", top);
+    private void drawLatencies(int top) {
+        appendFormatted("<text x=\"0\" y=\"%d\">latency</text>%n", top);
         for (int decade = 0; decade <= DECADES; decade++) {
             double y = top + PLOT - (double) PLOT * decade / DECADES;
             double millis = MIN_MICROS / 1e3 * Math.pow(10, decade);
-            add("<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>", LEFT, LEFT + WIDTH, y, y);
-            add("<text x=\"%d\" y=\"%.1f\">%s ms</text>%n", LEFT - 60, y + 4, millis < 1 ? "0.1" : "" + (long) millis);
+            appendFormatted(
+                    "<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>", LEFT, LEFT + WIDTH, y, y);
+            appendFormatted(
+                    "<text x=\"%d\" y=\"%.1f\">%s ms</text>%n",
+                    LEFT - 60, y + 4, millis < 1 ? "0.1" : "" + (long) millis);
         }
-        line("worst", top, slice -> slice.micros(100));
-        line("high", top, slice -> slice.micros(99));
-        line("median", top, slice -> slice.micros(50));
+        drawLatencyLine("worst", top, slice -> slice.latencyMicros(100));
+        drawLatencyLine("high", top, slice -> slice.latencyMicros(99));
+        drawLatencyLine("median", top, slice -> slice.latencyMicros(50));
     }
 
     /** Draws one latency percentile. The line has gaps where no call succeeded. */
-    private void line(String style, int top, ToDoubleFunction<Slice> micros) {
+    private void drawLatencyLine(String style, int top, ToDoubleFunction<Slice> micros) {
         out.append("<path class=\"").append(style).append("\" d=\"");
         boolean isDrawing = false;
         for (int i = 0; i < slices.size(); i++) {
             double value = micros.applyAsDouble(slices.get(i));
             if (value > 0) {
                 double decades = Math.log10(Math.max(1, value / MIN_MICROS));
-                add(
+                appendFormatted(
                         "%s%.1f %.1f",
                         isDrawing ? "L" : "M", LEFT + column * (i + 0.5), top + PLOT * (1 - decades / DECADES));
             }
@@ -166,37 +176,39 @@ public final class ExperimentPage {
         out.append("\"/>\n");
     }
 
-    private void counts(int top) {
+    private void drawThroughput(int top) {
         Timeline timeline = report.timeline();
-        long most = 1;
+        long maxCalls = 1;
         for (Slice slice : slices) {
-            most = Math.max(most, slice.count(Outcome.OK) + slice.count(Outcome.UNKNOWN));
+            maxCalls = Math.max(maxCalls, slice.count(Outcome.OK) + slice.count(Outcome.UNKNOWN));
         }
-        add("<text x=\"0\" y=\"%d\">calls</text>%n", top);
-        add(
+        appendFormatted("<text x=\"0\" y=\"%d\">calls</text>%n", top);
+        appendFormatted(
                 "<text x=\"%d\" y=\"%d\">%,.0f /s</text>%n",
-                LEFT - 60, top + 10, most * 1e9 / timeline.slice().toNanos());
+                LEFT - 60, top + 10, maxCalls * 1e9 / timeline.sliceDuration().toNanos());
         for (int i = 0; i < slices.size(); i++) {
-            double ok = (double) PLOT * slices.get(i).count(Outcome.OK) / most;
-            double unknown = (double) PLOT * slices.get(i).count(Outcome.UNKNOWN) / most;
-            bar("ok", i, top + PLOT - ok, ok);
-            bar("unknown", i, top + PLOT - ok - unknown, unknown);
+            double ok = (double) PLOT * slices.get(i).count(Outcome.OK) / maxCalls;
+            double unknown = (double) PLOT * slices.get(i).count(Outcome.UNKNOWN) / maxCalls;
+            drawBar("ok", i, top + PLOT - ok, ok);
+            drawBar("unknown", i, top + PLOT - ok - unknown, unknown);
         }
     }
 
-    private void bar(String style, int slice, double y, double height) {
+    private void drawBar(String style, int slice, double y, double height) {
         if (height > 0) {
             double x = LEFT + column * slice;
-            add(
+            appendFormatted(
                     "<rect class=\"%s\" x=\"%.1f\" y=\"%.1f\" width=\"%.2f\" height=\"%.1f\"/>%n",
                     style, x, y, column, height);
         }
     }
 
-    private void seconds(int bottom) {
-        double whole = slices.size() * report.timeline().slice().toNanos() / 1e9;
+    private void drawTimeAxis(int bottom) {
+        double totalSeconds = slices.size() * report.timeline().sliceDuration().toNanos() / 1e9;
         for (int i = 0; i <= 10; i++) {
-            add("<text x=\"%.1f\" y=\"%d\">%.0f s</text>%n", LEFT + WIDTH * i / 10.0 - 10, bottom - 8, whole * i / 10);
+            appendFormatted(
+                    "<text x=\"%.1f\" y=\"%d\">%.0f s</text>%n",
+                    LEFT + WIDTH * i / 10.0 - 10, bottom - 8, totalSeconds * i / 10);
         }
     }
 }

@@ -23,33 +23,33 @@ public final class ExperimentSummary {
     /** Returns the summary of a report, one item per line. */
     public static String of(Report report) {
         ExperimentSummary summary = new ExperimentSummary(report);
-        summary.calls();
-        summary.faults();
-        report.figures().forEach(figure -> summary.line("measured", "%s", figure));
-        report.skipped().forEach((nemesis, reason) -> summary.line("skipped", "%s: %s", nemesis, reason));
-        report.verdicts().forEach((what, verdict) -> summary.line("check", "%s: %s", what, inWords(verdict)));
+        summary.appendCallStatistics();
+        summary.appendFaults();
+        report.measurements().forEach(figure -> summary.appendLine("measured", "%s", figure));
+        report.skipped().forEach((nemesis, reason) -> summary.appendLine("skipped", "%s: %s", nemesis, reason));
+        report.verdicts().forEach((check, verdict) -> summary.appendLine("check", "%s: %s", check, describe(verdict)));
         return summary.text.toString();
     }
 
-    private void calls() {
+    private void appendCallStatistics() {
         Timeline timeline = report.timeline();
-        line(
+        appendLine(
                 "calls",
                 "%,d succeeded, %,d rejected, %,d with unknown outcome",
                 timeline.count(Outcome.OK),
                 timeline.count(Outcome.FAILED),
                 timeline.count(Outcome.UNKNOWN));
-        line(
+        appendLine(
                 "latency",
                 "median %.1f ms, p99 %.1f ms, max %,.0f ms",
-                timeline.micros(50) / 1e3,
-                timeline.micros(99) / 1e3,
-                timeline.micros(100) / 1e3);
-        line("elections", "%d", report.elections());
+                timeline.latencyMicros(50) / 1e3,
+                timeline.latencyMicros(99) / 1e3,
+                timeline.latencyMicros(100) / 1e3);
+        appendLine("elections", "%d", report.elections());
     }
 
     /** Appends how often each kind of fault was injected, and the outages during it. */
-    private void faults() {
+    private void appendFaults() {
         Map<String, List<Fault>> byNemesis = new TreeMap<>();
         for (Fault fault : report.faults()) {
             byNemesis
@@ -57,9 +57,9 @@ public final class ExperimentSummary {
                     .add(fault);
         }
         byNemesis.forEach((nemesis, injected) -> {
-            line("fault", "%s: injected %s", nemesis, injected.size() == 1 ? "once" : injected.size() + " times");
-            line("", "outage with a majority available: %s", describeOutages(injected, true));
-            line("", "outage without a majority (expected): %s", describeOutages(injected, false));
+            appendLine("fault", "%s: injected %s", nemesis, injected.size() == 1 ? "once" : injected.size() + " times");
+            appendLine("", "outage with a majority available: %s", describeOutages(injected, true));
+            appendLine("", "outage without a majority (expected): %s", describeOutages(injected, false));
         });
     }
 
@@ -83,14 +83,14 @@ public final class ExperimentSummary {
                 millis[millis.length - 1]);
     }
 
-    private static String inWords(Verdict verdict) {
-        if (verdict instanceof Verdict.NotLinearizable wrong) {
-            return "FAILED: " + wrong.explanation();
+    private static String describe(Verdict verdict) {
+        if (verdict instanceof Verdict.NotLinearizable violation) {
+            return "FAILED: " + violation.explanation();
         }
         return verdict instanceof Verdict.Unknown unknown ? "undecided: " + unknown.reason() : "passed";
     }
 
-    private void line(String name, String format, Object... values) {
+    private void appendLine(String name, String format, Object... values) {
         text.append(String.format(Locale.ROOT, "%-10s ", name))
                 .append(String.format(Locale.ROOT, format, values))
                 .append('\n');

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * <p>The time axis is not to scale. For a long history, only the last calls before the violation are shown.
  */
 public final class HistoryPage {
-    private static final int SHOWN = 150;
+    private static final int MAX_CALLS_SHOWN = 150;
     private static final int WIDTH = 1_400;
     private static final int NARROW = 34;
     private static final int WIDE = 140;
@@ -47,7 +47,7 @@ public final class HistoryPage {
     private final List<Operation<?, ?>> shown = new ArrayList<>();
     private final Map<Long, Integer> lanes = new LinkedHashMap<>();
     private final TreeMap<Long, Integer> columns = new TreeMap<>();
-    private final Map<List<Object>, Integer> places = new HashMap<>();
+    private final Map<List<Object>, Integer> positions = new HashMap<>();
     private final Set<List<Object>> visible = new HashSet<>();
     private final int column;
     private final StringBuilder out = new StringBuilder();
@@ -64,13 +64,13 @@ public final class HistoryPage {
         long end = history.breaking().returnedAt();
         List<Operation<?, ?>> before = new ArrayList<>(history.calls());
         before.removeIf(call -> call.invokedAt() > end);
-        shown.addAll(before.subList(Math.max(0, before.size() - SHOWN), before.size()));
+        shown.addAll(before.subList(Math.max(0, before.size() - MAX_CALLS_SHOWN), before.size()));
         if (!shown.contains(history.breaking())) {
             shown.add(0, history.breaking());
         }
         TreeSet<Long> times = new TreeSet<>();
         for (Operation<?, ?> call : shown) {
-            visible.add(identity(call));
+            visible.add(callKey(call));
             lanes.putIfAbsent(call.process(), lanes.size());
             times.add(call.invokedAt());
             times.add(Math.min(call.returnedAt(), end));
@@ -78,26 +78,26 @@ public final class HistoryPage {
         times.forEach(time -> columns.put(time, columns.size()));
         column = Math.max(NARROW, Math.min(WIDE, WIDTH / (columns.size() + 1)));
         for (int i = 0; i < history.prefix().size(); i++) {
-            places.put(identity(history.prefix().get(i).call()), i + 1);
+            positions.put(callKey(history.prefix().get(i).call()), i + 1);
         }
     }
 
     /** Returns a key that identifies a call regardless of its response. */
-    private static List<Object> identity(Operation<?, ?> call) {
+    private static List<Object> callKey(Operation<?, ?> call) {
         return List.of(call.process(), call.invokedAt(), String.valueOf(call.input()));
     }
 
     /** Renders the page as HTML. */
-    public String html() {
+    public String renderHtml() {
         out.setLength(0);
         out.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")
                 .append("<meta http-equiv=\"Content-Security-Policy\"")
                 .append(" content=\"default-src 'none'; style-src 'unsafe-inline'\"><title>")
-                .append(Html.escaped(head.lines().findFirst().orElse("Invalid history")))
+                .append(Html.escape(head.lines().findFirst().orElse("Invalid history")))
                 .append("</title><style>\n")
                 .append(STYLE)
                 .append("</style></head><body>\n<pre>")
-                .append(Html.escaped(head))
+                .append(Html.escape(head))
                 .append("</pre>\n");
         int hidden = history.calls().size() - shown.size();
         out.append(String.format(
@@ -112,51 +112,51 @@ public final class HistoryPage {
                 "<div class=\"times\"><svg width=\"%d\" height=\"%d\">%n",
                 width,
                 TOP + LANE * lanes.size() + 10));
-        lanes.forEach((process, lane) ->
-                out.append(String.format(Locale.ROOT, "<text x=\"4\" y=\"%d\">p%d</text>%n", y(lane) + 14, process)));
-        shown.forEach(this::bar);
-        line();
+        lanes.forEach((process, lane) -> out.append(
+                String.format(Locale.ROOT, "<text x=\"4\" y=\"%d\">p%d</text>%n", yForLane(lane) + 14, process)));
+        shown.forEach(this::drawCall);
+        drawLinearization();
         out.append("</svg></div>\n");
-        order();
+        appendLinearizationList();
         return out.append("</body></html>\n").toString();
     }
 
-    private int x(long time) {
+    private int xForTime(long time) {
         Map.Entry<Long, Integer> place = columns.floorEntry(time);
         return LEFT + column * (place == null ? 0 : place.getValue());
     }
 
-    private static int y(int lane) {
+    private static int yForLane(int lane) {
         return TOP + LANE * lane;
     }
 
-    private int lane(Operation<?, ?> call) {
+    private int laneOf(Operation<?, ?> call) {
         return lanes.getOrDefault(call.process(), 0);
     }
 
-    private void bar(Operation<?, ?> call) {
-        int from = x(call.invokedAt());
-        int width = x(call.returnedAt()) - from + column / 2;
+    private void drawCall(Operation<?, ?> call) {
+        int from = xForTime(call.invokedAt());
+        int width = xForTime(call.returnedAt()) - from + column / 2;
         String text = call.input() + (call.outcome() == Outcome.OK ? " -> " + call.output() : "");
         int letters = (int) ((width - 6) / LETTER);
-        String style = call.equals(history.breaking()) ? "wrong" : places.containsKey(identity(call)) ? "" : "open";
+        String style = call.equals(history.breaking()) ? "wrong" : positions.containsKey(callKey(call)) ? "" : "open";
         out.append(String.format(
                 Locale.ROOT,
                 "<g><title>%s</title><rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" rx=\"3\"/>"
                         + "<text x=\"%d\" y=\"%d\">%s</text></g>%n",
-                Html.escaped(call.toString()),
+                Html.escape(call.toString()),
                 call.outcome() == Outcome.OK ? style : style + " unknown",
                 from,
-                y(lane(call)),
+                yForLane(laneOf(call)),
                 width,
                 BAR,
                 from + 4,
-                y(lane(call)) + 14,
-                Html.escaped(text.length() <= letters ? text : text.substring(0, Math.max(0, letters - 1)) + "…")));
+                yForLane(laneOf(call)) + 14,
+                Html.escape(text.length() <= letters ? text : text.substring(0, Math.max(0, letters - 1)) + "…")));
     }
 
     /** Draws a line through the earliest possible linearization point of each call. */
-    private void line() {
+    private void drawLinearization() {
         StringBuilder points = new StringBuilder();
         StringBuilder dots = new StringBuilder();
         long now = Long.MIN_VALUE;
@@ -164,9 +164,9 @@ public final class HistoryPage {
         for (WrongHistory.Step step : history.prefix()) {
             atOnce = step.call().invokedAt() > now ? 0 : atOnce + 1;
             now = Math.max(now, step.call().invokedAt());
-            if (visible.contains(identity(step.call()))) {
-                int x = x(now) + Math.min(4 + 3 * atOnce, column / 2);
-                int y = y(lane(step.call())) + BAR;
+            if (visible.contains(callKey(step.call()))) {
+                int x = xForTime(now) + Math.min(4 + 3 * atOnce, column / 2);
+                int y = yForLane(laneOf(step.call())) + BAR;
                 points.append(x).append(',').append(y).append(' ');
                 dots.append(String.format(Locale.ROOT, "<circle cx=\"%d\" cy=\"%d\" r=\"2.5\"/>%n", x, y));
             }
@@ -174,18 +174,18 @@ public final class HistoryPage {
         out.append("<polyline points=\"").append(points).append("\"/>\n").append(dots);
     }
 
-    private void order() {
+    private void appendLinearizationList() {
         List<WrongHistory.Step> steps = history.prefix();
-        int first = Math.max(0, steps.size() - SHOWN);
+        int first = Math.max(0, steps.size() - MAX_CALLS_SHOWN);
         out.append("<p>A valid order of the calls before the violation:</p>\n<ol start=\"")
                 .append(first + 1)
                 .append("\">\n");
         for (WrongHistory.Step step : steps.subList(first, steps.size())) {
             String state = step.state().isEmpty() ? "" : "   => " + step.state();
-            out.append("<li>").append(Html.escaped(step.call() + state)).append("</li>\n");
+            out.append("<li>").append(Html.escape(step.call() + state)).append("</li>\n");
         }
         out.append("<li class=\"wrong\">")
-                .append(Html.escaped(history.breaking().toString()))
+                .append(Html.escape(history.breaking().toString()))
                 .append("</li>\n</ol>\n");
     }
 }

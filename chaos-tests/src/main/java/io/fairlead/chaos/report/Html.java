@@ -4,7 +4,7 @@ package io.fairlead.chaos.report;
 final class Html {
     private Html() {}
 
-    static String escaped(String text) {
+    static String escape(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")

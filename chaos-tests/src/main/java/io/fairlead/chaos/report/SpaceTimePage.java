@@ -34,7 +34,7 @@ public final class SpaceTimePage {
 
     private final String head;
     private final List<Long> members;
-    private final List<Trace.Happening> rows;
+    private final List<Trace.TraceEvent> rows;
     private final List<Fault> faults;
     private final StringBuilder out = new StringBuilder();
 
@@ -46,7 +46,7 @@ public final class SpaceTimePage {
      * @param rows the trace events, oldest first
      * @param faults the planned faults; those that overlap the trace are shown
      */
-    public SpaceTimePage(String head, List<Long> members, List<Trace.Happening> rows, List<Fault> faults) {
+    public SpaceTimePage(String head, List<Long> members, List<Trace.TraceEvent> rows, List<Fault> faults) {
         this.head = head;
         this.members = List.copyOf(members);
         this.rows = List.copyOf(rows);
@@ -54,43 +54,43 @@ public final class SpaceTimePage {
     }
 
     /** Renders the page as HTML. */
-    public String html() {
+    public String renderHtml() {
         out.setLength(0);
         String title = head.lines().findFirst().orElse("a run");
         out.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>")
-                .append(Html.escaped(title))
+                .append(Html.escape(title))
                 .append("</title><style>\n")
                 .append(STYLE)
                 .append("</style></head><body>\n<pre>")
-                .append(Html.escaped(head))
+                .append(Html.escape(head))
                 .append("</pre>\n<div class=\"page\">\n");
         int height = TOP + ROW * (rows.size() + 1);
-        out.append(String.format("<svg width=\"%d\" height=\"%d\">%n", x(members.size()), height));
+        out.append(String.format("<svg width=\"%d\" height=\"%d\">%n", xForLane(members.size()), height));
         out.append("<defs><marker id=\"tip\" viewBox=\"0 0 8 8\" refX=\"8\" refY=\"4\" markerWidth=\"7\""
                 + " markerHeight=\"7\" orient=\"auto\"><path d=\"M0 0L8 4L0 8z\" fill=\"#456\"/></marker></defs>\n");
         if (!rows.isEmpty()) {
-            faultBars();
-            lanes();
-            messages();
+            drawFaultBars();
+            drawLanes();
+            drawMessages();
         }
         out.append("</svg>\n<ol>\n");
-        for (Trace.Happening row : rows) {
+        for (Trace.TraceEvent row : rows) {
             String style = row.text().startsWith("FAILED") ? "bad" : "n" + row.actor();
-            out.append(String.format("<li class=\"%s\">%s</li>%n", style, Html.escaped(row.toString())));
+            out.append(String.format("<li class=\"%s\">%s</li>%n", style, Html.escape(row.toString())));
         }
         return out.append("</ol>\n</div>\n</body></html>\n").toString();
     }
 
-    private int x(int lane) {
+    private int xForLane(int lane) {
         return BAR * BARS + 20 + LANE / 2 + lane * LANE;
     }
 
-    private static double y(int row) {
+    private static double yCoordinate(int row) {
         return TOP + ROW * (row + 0.5);
     }
 
     /** Returns the y coordinate of a time. Rows are evenly spaced, and times between two rows are interpolated. */
-    private double y(long time) {
+    private double yCoordinate(long time) {
         int low = 0;
         int high = rows.size();
         while (low < high) {
@@ -102,33 +102,45 @@ public final class SpaceTimePage {
             }
         }
         if (low == 0 || low == rows.size()) {
-            return low == 0 ? TOP - ROW / 2.0 : y(rows.size() - 1) + ROW / 2.0;
+            return low == 0 ? TOP - ROW / 2.0 : yCoordinate(rows.size() - 1) + ROW / 2.0;
         }
         long before = rows.get(low - 1).time();
         double share = (double) (time - before) / (rows.get(low).time() - before);
-        return y(low - 1) + ROW * share;
+        return yCoordinate(low - 1) + ROW * share;
     }
 
-    private void lanes() {
+    private void drawLanes() {
         for (int lane = 0; lane < members.size(); lane++) {
             long member = members.get(lane);
-            out.append(String.format("<text x=\"%d\" y=\"14\">n%d</text>%n", x(lane) - 8, member));
-            Trace.State state = stateBefore(member);
+            out.append(String.format("<text x=\"%d\" y=\"14\">n%d</text>%n", xForLane(lane) - 8, member));
+            Trace.State state = initialStateOf(member);
             double from = TOP;
             for (int row = 0; row < rows.size(); row++) {
-                Trace.Happening happening = rows.get(row);
-                if (happening.actor() == member && happening.state() != Trace.State.SAME) {
-                    line("lane " + state, x(lane), from, x(lane), y(row), "n" + member + " " + state);
-                    state = happening.state();
-                    from = y(row);
+                Trace.TraceEvent event = rows.get(row);
+                if (event.actor() == member && event.state() != Trace.State.SAME) {
+                    drawLine(
+                            "lane " + state,
+                            xForLane(lane),
+                            from,
+                            xForLane(lane),
+                            yCoordinate(row),
+                            "n" + member + " " + state);
+                    state = event.state();
+                    from = yCoordinate(row);
                 }
             }
-            line("lane " + state, x(lane), from, x(lane), y(rows.size()), "n" + member + " " + state);
+            drawLine(
+                    "lane " + state,
+                    xForLane(lane),
+                    from,
+                    xForLane(lane),
+                    yCoordinate(rows.size()),
+                    "n" + member + " " + state);
         }
     }
 
-    private Trace.State stateBefore(long member) {
-        for (Trace.Happening row : rows) {
+    private Trace.State initialStateOf(long member) {
+        for (Trace.TraceEvent row : rows) {
             if (row.actor() == member && row.state() != Trace.State.SAME) {
                 return row.state() == Trace.State.UP ? Trace.State.DOWN : Trace.State.SAME;
             }
@@ -136,24 +148,30 @@ public final class SpaceTimePage {
         return Trace.State.SAME;
     }
 
-    private void messages() {
+    private void drawMessages() {
         for (int row = 0; row < rows.size(); row++) {
-            Trace.Happening happening = rows.get(row);
-            if (!(happening.detail() instanceof RaftMessage message)) {
+            Trace.TraceEvent event = rows.get(row);
+            if (!(event.detail() instanceof RaftMessage message)) {
                 continue;
             }
-            int from = x(members.indexOf(message.from()));
-            int to = x(members.indexOf(message.to()));
-            if (happening.sentAt() >= 0) {
-                String style = happening.what().equals("misses") ? "misses" : "gets";
-                line(style, from, y(happening.sentAt()), to, y(row), happening.toString());
+            int from = xForLane(members.indexOf(message.from()));
+            int to = xForLane(members.indexOf(message.to()));
+            if (event.sentAt() >= 0) {
+                String style = event.description().equals("misses") ? "misses" : "gets";
+                drawLine(style, from, yCoordinate(event.sentAt()), to, yCoordinate(row), event.toString());
             } else {
-                line("lost", from, y(row), from + (to - from) / 3, y(row) + ROW / 2.0, happening.toString());
+                drawLine(
+                        "lost",
+                        from,
+                        yCoordinate(row),
+                        from + (to - from) / 3,
+                        yCoordinate(row) + ROW / 2.0,
+                        event.toString());
             }
         }
     }
 
-    private void faultBars() {
+    private void drawFaultBars() {
         long first = rows.get(0).time();
         long last = rows.get(rows.size() - 1).time();
         List<Fault> shown = new ArrayList<>();
@@ -164,19 +182,19 @@ public final class SpaceTimePage {
         }
         for (int i = 0; i < shown.size(); i++) {
             Fault fault = shown.get(i);
-            double from = y(fault.at());
+            double from = yCoordinate(fault.at());
             out.append(String.format(
                     Locale.ROOT,
                     "<rect class=\"fault\" x=\"%d\" y=\"%.1f\" width=\"%d\" height=\"%.1f\"><title>%s</title></rect>%n",
                     BAR * (i % BARS),
                     from,
                     BAR - 1,
-                    Math.max(4, y(fault.at() + fault.duration()) - from),
-                    Html.escaped(fault.toString())));
+                    Math.max(4, yCoordinate(fault.at() + fault.duration()) - from),
+                    Html.escape(fault.toString())));
         }
     }
 
-    private void line(String style, int x1, double y1, int x2, double y2, String title) {
+    private void drawLine(String style, int x1, double y1, int x2, double y2, String title) {
         out.append(String.format(
                 Locale.ROOT,
                 "<line class=\"%s\" x1=\"%d\" y1=\"%.1f\" x2=\"%d\" y2=\"%.1f\"%s><title>%s</title></line>%n",
@@ -186,6 +204,6 @@ public final class SpaceTimePage {
                 x2,
                 y2,
                 style.equals("gets") ? " marker-end=\"url(#tip)\"" : "",
-                Html.escaped(title)));
+                Html.escape(title)));
     }
 }

@@ -1,6 +1,6 @@
 package io.fairlead.chaos.session;
 
-import io.fairlead.chaos.session.SessionClients.Door;
+import io.fairlead.chaos.session.SessionClients.Endpoint;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.OutcomeUnknownException;
@@ -27,12 +27,12 @@ final class SessionClient {
     static final int LONGEST_SLEEP_TIMEOUTS = 2;
 
     private static final long LABEL = 11;
-    private static final String FORGOTTEN = "was already completed or abandoned";
-    private static final long LAST_THOUGHT = 500_000_000;
-    private static final double CLOSES = 0.02;
-    private static final double VANISHES = 0.02;
-    private static final double SLEEPS = 0.02;
-    private static final double MOVES = 0.05;
+    private static final String RESULT_DISCARDED_MESSAGE = "was already completed or abandoned";
+    private static final long MAX_PAUSE_AFTER_STOP = 500_000_000;
+    private static final double CLOSE_PROBABILITY = 0.02;
+    private static final double ABANDON_PROBABILITY = 0.02;
+    private static final double SLEEP_PROBABILITY = 0.02;
+    private static final double MOVE_PROBABILITY = 0.05;
 
     private final SessionClients clients;
     private final Randomness random;
@@ -47,8 +47,8 @@ final class SessionClient {
     /** The client's record of one command in its session. */
     private static final class Command {
         private final long serial;
-        private boolean isOver;
-        private boolean isRefused;
+        private boolean isCompleted;
+        private boolean isRejected;
 
         /**
          * Whether this command reuses the sequence number of a rejected one. The group may already consider that number
@@ -65,7 +65,7 @@ final class SessionClient {
     /**
      * A session's connection to one process run of a member. Its responses are ignored after the client disconnects.
      */
-    private record Connection(Door door, Session<Long> session) {}
+    private record Connection(Endpoint endpoint, Session<Long> session) {}
 
     SessionClient(SessionClients clients, long number) {
         this.clients = clients;
@@ -73,117 +73,119 @@ final class SessionClient {
     }
 
     /** Returns the number of commands that have not completed. */
-    int unanswered() {
-        return (int)
-                commands.values().stream().filter(command -> !command.isOver).count();
+    int pendingCommandCount() {
+        return (int) commands.values().stream()
+                .filter(command -> !command.isCompleted)
+                .count();
     }
 
-    void think() {
+    void scheduleNextRequest() {
         long mean = clients.load().meanThinkTime();
-        later(random.exponential((double) (clients.isRunning() ? mean : Math.min(mean, LAST_THOUGHT))));
+        scheduleAction(
+                random.exponential((double) (clients.isRunning() ? mean : Math.min(mean, MAX_PAUSE_AFTER_STOP))));
     }
 
     /**
      * Wakes a client with long pauses when the workload stops, so that it completes its pending commands before the
      * liveness check times out.
      */
-    void hurry() {
-        if (clients.load().meanThinkTime() > LAST_THOUGHT && unanswered() > 0) {
-            think();
+    void wakeIfPending() {
+        if (clients.load().meanThinkTime() > MAX_PAUSE_AFTER_STOP && pendingCommandCount() > 0) {
+            scheduleNextRequest();
         }
     }
 
-    private void later(long nanos) {
-        clients.cluster().scheduler().after(nanos, LABEL, this::act);
+    private void scheduleAction(long nanos) {
+        clients.cluster().scheduler().scheduleAfter(nanos, LABEL, this::performNextAction);
     }
 
-    private void act() {
+    private void performNextAction() {
         Connection current = connection;
-        if (current != null && !current.door().isOpen()) {
+        if (current != null && !current.endpoint().isOpen()) {
             connection = null; // The member has crashed and lost the connection's state.
         } else if (current != null) {
-            remember(current);
+            saveProgress(current);
         }
         if (!clients.isRunning()) {
-            finish();
+            finishPendingCommands();
         } else if (connection != null) {
-            next(connection);
+            performRandomAction(connection);
         } else if (session != 0) {
-            resume();
-            think();
+            resumeSession();
+            scheduleNextRequest();
         } else {
-            open();
-            think();
+            openSession();
+            scheduleNextRequest();
         }
     }
 
     /**
      * Saves the first unanswered sequence number, which is needed to resume the session, and discards earlier commands.
      */
-    private void remember(Connection current) {
+    private void saveProgress(Connection current) {
         firstUnanswered = current.session().firstUnanswered();
         commands.headMap(firstUnanswered).clear();
     }
 
     /** Completes the pending commands, reconnecting if necessary, without sending new ones. */
-    private void finish() {
-        if (unanswered() > 0) {
+    private void finishPendingCommands() {
+        if (pendingCommandCount() > 0) {
             if (connection == null) {
-                resume();
+                resumeSession();
             }
-            think();
+            scheduleNextRequest();
         }
     }
 
-    private void next(Connection current) {
-        double choice = random.unit() / clients.restlessness();
-        if ((choice -= CLOSES) < 0) {
+    private void performRandomAction(Connection current) {
+        double choice = random.unit() / clients.sessionChurnFactor();
+        if ((choice -= CLOSE_PROBABILITY) < 0) {
             close(current);
-        } else if ((choice -= VANISHES) < 0) {
+        } else if ((choice -= ABANDON_PROBABILITY) < 0) {
             detach(current);
-            forget();
-        } else if ((choice -= SLEEPS) < 0) {
+            discardSession();
+        } else if ((choice -= SLEEP_PROBABILITY) < 0) {
             detach(current);
-            later((long) (clients.config().timeout().toNanos() * LONGEST_SLEEP_TIMEOUTS * random.unit()));
+            scheduleAction((long) (clients.config().timeout().toNanos() * LONGEST_SLEEP_TIMEOUTS * random.unit()));
             return;
-        } else if ((choice -= MOVES) < 0) {
+        } else if ((choice -= MOVE_PROBABILITY) < 0) {
             detach(current);
-            resume();
+            resumeSession();
         } else if (commands.size() < clients.config().maxUnanswered()) {
             proposeNew(current);
         }
-        think();
+        scheduleNextRequest();
     }
 
-    private void open() {
+    private void openSession() {
         if (!opening) {
-            clients.anyDoor(random).ifPresent(door -> {
+            clients.randomEndpoint(random).ifPresent(endpoint -> {
                 opening = true;
-                BiConsumer<@Nullable Session<Long>, @Nullable Throwable> opened = (made, failure) -> {
-                    if (door.isOpen()) {
-                        opened(door, made);
+                BiConsumer<@Nullable Session<Long>, @Nullable Throwable> opened = (created, failure) -> {
+                    if (endpoint.isOpen()) {
+                        onSessionOpened(endpoint, created);
                     }
                 };
-                door.group().openSession().whenComplete(opened);
-                clients.cluster().scheduler().after(clients.load().patience(), LABEL, () -> opening = false);
+                endpoint.group().openSession().whenComplete(opened);
+                clients.cluster().scheduler().scheduleAfter(clients.load().patience(), LABEL, () -> opening = false);
             });
         }
     }
 
-    private void opened(Door door, @Nullable Session<Long> made) {
+    private void onSessionOpened(Endpoint endpoint, @Nullable Session<Long> created) {
         opening = false;
-        if (made != null && session == 0) {
-            session = made.id();
+        if (created != null && session == 0) {
+            session = created.id();
             firstUnanswered = 1;
-            connection = new Connection(door, made);
-        } else if (made != null) {
-            made.detach();
+            connection = new Connection(endpoint, created);
+        } else if (created != null) {
+            created.detach();
         }
     }
 
-    private void resume() {
-        clients.anyDoor(random).ifPresent(door -> {
-            Connection resumed = new Connection(door, door.group().resumeSession(session, firstUnanswered));
+    private void resumeSession() {
+        clients.randomEndpoint(random).ifPresent(endpoint -> {
+            Connection resumed = new Connection(endpoint, endpoint.group().resumeSession(session, firstUnanswered));
             connection = resumed;
             for (long sequence : List.copyOf(commands.keySet())) {
                 Command command = nextAttempt(Objects.requireNonNull(commands.get(sequence)));
@@ -198,14 +200,14 @@ final class SessionClient {
      * that may have taken effect is retried unchanged.
      */
     private Command nextAttempt(Command command) {
-        return command.isRefused ? new Command(clients.newSerial(), true) : command;
+        return command.isRejected ? new Command(clients.newSerial(), true) : command;
     }
 
     private void close(Connection current) {
-        clients.cluster().trace().add(current.door().member().id(), "is asked to close", current.session());
+        clients.cluster().trace().add(current.endpoint().member().id(), "is asked to close", current.session());
         BiConsumer<@Nullable Void, @Nullable Throwable> closed = (none, failure) -> {};
         current.session().close().whenComplete(closed);
-        forget();
+        discardSession();
     }
 
     private void detach(Connection current) {
@@ -213,7 +215,7 @@ final class SessionClient {
         current.session().detach();
     }
 
-    private void forget() {
+    private void discardSession() {
         connection = null;
         session = 0;
         commands = new TreeMap<>();
@@ -229,52 +231,53 @@ final class SessionClient {
     private void propose(Connection current, Command command) {
         BiConsumer<@Nullable Long, @Nullable Throwable> end = (result, failure) -> {
             // Ignore responses from a crashed process or an old connection.
-            if (current.door().isOpen() && connection == current) {
-                ended(current, command, result, failure);
+            if (current.endpoint().isOpen() && connection == current) {
+                onResponse(current, command, result, failure);
             }
         };
-        current.session().propose(Tally.command(command.serial)).whenComplete(end);
+        current.session().propose(CounterMachine.encodeCommand(command.serial)).whenComplete(end);
     }
 
-    private void ended(Connection current, Command command, @Nullable Long result, @Nullable Throwable failure) {
-        long member = current.door().member().id();
+    private void onResponse(Connection current, Command command, @Nullable Long result, @Nullable Throwable failure) {
+        long member = current.endpoint().member().id();
         if (result != null) {
-            clients.judge().answered(member, command.serial, result);
+            clients.checker().checkResult(member, command.serial, result);
             clients.countResult();
-            command.isOver = true;
+            command.isCompleted = true;
             return;
         }
         Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
-        if (!(cause instanceof RaftException why)) {
-            clients.judge().violated("X3", "reported outcomes are correct", member, "a command ended with " + cause);
+        if (!(cause instanceof RaftException reason)) {
+            clients.checker()
+                    .reportViolation("X3", "reported outcomes are correct", member, "a command ended with " + cause);
             return;
         }
-        clients.cluster().trace().add(member, "rejects #" + command.serial + " of " + current.session() + ":", why);
-        if (why instanceof GroupStoppedException) {
+        clients.cluster().trace().add(member, "rejects #" + command.serial + " of " + current.session() + ":", reason);
+        if (reason instanceof GroupStoppedException) {
             return; // The command will be retried on another member.
         }
-        if (!command.isOver
+        if (!command.isCompleted
                 && !command.isSubstitute
-                && why instanceof OutcomeUnknownException
-                && why.toString().contains(FORGOTTEN)) {
-            clients.judge()
-                    .violated(
+                && reason instanceof OutcomeUnknownException
+                && reason.toString().contains(RESULT_DISCARDED_MESSAGE)) {
+            clients.checker()
+                    .reportViolation(
                             "X6",
                             "results are kept until the client has them",
                             member,
-                            "#" + command.serial + " had its result discarded: " + why);
+                            "#" + command.serial + " had its result discarded: " + reason);
         }
-        command.isOver = true;
-        if (why.effect() == Effect.NONE) {
-            command.isRefused = true;
-            clients.judge().refused(member, command.serial);
-            clients.countRefusal();
+        command.isCompleted = true;
+        if (reason.effect() == Effect.NONE) {
+            command.isRejected = true;
+            clients.checker().recordRejection(member, command.serial);
+            clients.countRejection();
         } else {
             clients.countUnknown();
         }
-        if (why instanceof SessionExpiredException) {
+        if (reason instanceof SessionExpiredException) {
             clients.countExpired();
-            forget();
+            discardSession();
         }
     }
 

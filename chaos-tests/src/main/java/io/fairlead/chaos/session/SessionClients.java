@@ -36,31 +36,31 @@ public final class SessionClients implements Workload<Answer<Long>> {
 
     private final SimCluster<Answer<Long>> cluster;
     private final MapClients.Load load;
-    private final SessionJudge judge;
+    private final SessionChecker checker;
     private final Randomness random;
     private final SessionConfig<Long> config;
-    private final double restlessness;
-    private final Map<Long, Door> doors = new HashMap<>();
+    private final double sessionChurnFactor;
+    private final Map<Long, Endpoint> endpoints = new HashMap<>();
     private final List<SessionClient> clients = new ArrayList<>();
     private boolean running;
     private long nextSerial = 1;
     private int otherCalls;
     private long acknowledged;
-    private long refused;
+    private long rejected;
     private long unknown;
     private long expired;
 
     /** The session API of one process run of a member. */
-    record Door(SimMember<Answer<Long>> member, int life, SessionGroup<Long> group) {
+    record Endpoint(SimMember<Answer<Long>> member, int processRun, SessionGroup<Long> group) {
         boolean isOpen() {
-            return member.life() == life && member.group() != null;
+            return member.processRun() == processRun && member.group() != null;
         }
     }
 
-    private SessionClients(SimCluster<Answer<Long>> cluster, MapClients.Load load, SessionJudge judge) {
+    private SessionClients(SimCluster<Answer<Long>> cluster, MapClients.Load load, SessionChecker checker) {
         this.cluster = cluster;
         this.load = load;
-        this.judge = judge;
+        this.checker = checker;
         this.random = Randomness.of(cluster.seed(), "session clients");
         this.config = SessionConfig.builder(ResultCodec.LONG)
                 .timeout(Duration.ofNanos(random.logUniform(300_000_000, 6_000_000_000L)))
@@ -68,8 +68,8 @@ public final class SessionClients implements Workload<Answer<Long>> {
                 .maxUnanswered((int) random.logUniform(1, 16))
                 .patience(Duration.ofNanos(random.logUniform(1_000_000_000, 20_000_000_000L)))
                 .build();
-        this.restlessness = random.pick(List.of(0.01, 0.2, 1.0));
-        judge.watch(cluster);
+        this.sessionChurnFactor = random.pick(List.of(0.01, 0.2, 1.0));
+        checker.attachTo(cluster);
     }
 
     /**
@@ -78,21 +78,22 @@ public final class SessionClients implements Workload<Answer<Long>> {
      * @param mayLoseDisks whether the run injects data loss; if so, the state machines are not persistent
      */
     public static Subject<Answer<Long>> subject(long seed, MapClients.Load load, boolean mayLoseDisks) {
-        SessionJudge judge = new SessionJudge();
-        Map<Long, TallyOnDisk.Files> files = new HashMap<>();
+        SessionChecker checker = new SessionChecker();
+        Map<Long, PersistentCounterMachine.PersistedState> files = new HashMap<>();
         boolean onDisk = !mayLoseDisks && Randomness.of(seed, "tally").chance(ON_DISK);
         return new Subject<>(
                 member -> {
-                    Tally tally = onDisk
-                            ? new TallyOnDisk(
+                    CounterMachine counter = onDisk
+                            ? new PersistentCounterMachine(
                                     member,
-                                    judge,
-                                    files.computeIfAbsent(member, none -> new TallyOnDisk.Files()),
+                                    checker,
+                                    files.computeIfAbsent(
+                                            member, none -> new PersistentCounterMachine.PersistedState()),
                                     Randomness.of(seed, "flushes", member))
-                            : new Tally(member, judge);
-                    return new JudgedSessions(member, new SessionMachine<>(tally, ResultCodec.LONG), judge);
+                            : new CounterMachine(member, checker);
+                    return new CheckedSessionMachine(member, new SessionMachine<>(counter, ResultCodec.LONG), checker);
                 },
-                cluster -> new SessionClients(cluster, load, judge));
+                cluster -> new SessionClients(cluster, load, checker));
     }
 
     @Override
@@ -101,14 +102,14 @@ public final class SessionClients implements Workload<Answer<Long>> {
         for (int i = 0; i < load.clients(); i++) {
             SessionClient client = new SessionClient(this, i);
             clients.add(client);
-            client.think();
+            client.scheduleNextRequest();
         }
     }
 
     @Override
     public void stop() {
         running = false;
-        clients.forEach(SessionClient::hurry);
+        clients.forEach(SessionClient::wakeIfPending);
     }
 
     boolean isRunning() {
@@ -128,12 +129,12 @@ public final class SessionClients implements Workload<Answer<Long>> {
     }
 
     /** Returns the factor, at most 1, that scales how often a client closes, abandons, pauses or moves its session. */
-    double restlessness() {
-        return restlessness;
+    double sessionChurnFactor() {
+        return sessionChurnFactor;
     }
 
-    SessionJudge judge() {
-        return judge;
+    SessionChecker checker() {
+        return checker;
     }
 
     long newSerial() {
@@ -144,8 +145,8 @@ public final class SessionClients implements Workload<Answer<Long>> {
         acknowledged++;
     }
 
-    void countRefusal() {
-        refused++;
+    void countRejection() {
+        rejected++;
     }
 
     void countUnknown() {
@@ -157,34 +158,36 @@ public final class SessionClients implements Workload<Answer<Long>> {
     }
 
     /** Returns the session API of a random running member, if any is running. */
-    Optional<Door> anyDoor(Randomness choice) {
+    Optional<Endpoint> randomEndpoint(Randomness choice) {
         List<SimMember<Answer<Long>>> up = new ArrayList<>();
         cluster.members().values().stream()
                 .filter(member -> member.group() != null)
                 .forEach(up::add);
-        return up.isEmpty() ? Optional.empty() : Optional.of(doorOf(choice.pick(up)));
+        return up.isEmpty() ? Optional.empty() : Optional.of(endpointOf(choice.pick(up)));
     }
 
-    private Door doorOf(SimMember<Answer<Long>> member) {
-        Door door = doors.get(member.id());
-        if (door == null || !door.isOpen()) {
+    private Endpoint endpointOf(SimMember<Answer<Long>> member) {
+        Endpoint endpoint = endpoints.get(member.id());
+        if (endpoint == null || !endpoint.isOpen()) {
             RaftGroup<Answer<Long>> group = member.group();
             SimWorkers workers = member.workers();
-            if (group == null || workers == null || !(member.machine() instanceof JudgedSessions machine)) {
+            if (group == null || workers == null || !(member.machine() instanceof CheckedSessionMachine machine)) {
                 throw new IllegalStateException("member " + member.id() + " is down");
             }
-            door = new Door(
+            endpoint = new Endpoint(
                     member,
-                    member.life(),
-                    new SessionGroup<>(group, machine.real(), config, member.clock(), workers.start("raft-session")));
-            doors.put(member.id(), door);
+                    member.processRun(),
+                    new SessionGroup<>(
+                            group, machine.delegate(), config, member.clock(), workers.start("raft-session")));
+            endpoints.put(member.id(), endpoint);
         }
-        return door;
+        return endpoint;
     }
 
     @Override
     public int pending() {
-        return otherCalls + clients.stream().mapToInt(SessionClient::unanswered).sum();
+        return otherCalls
+                + clients.stream().mapToInt(SessionClient::pendingCommandCount).sum();
     }
 
     /** Returns the longest time that a client may sleep and then retry through a member that never joined the group. */
@@ -197,7 +200,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
     @Override
     public void writeOnce(SimMember<Answer<Long>> member) {
         if (member.group() != null) {
-            await(doorOf(member).group().propose(Tally.command(newSerial())));
+            trackPending(endpointOf(member).group().propose(CounterMachine.encodeCommand(newSerial())));
         }
     }
 
@@ -206,22 +209,22 @@ public final class SessionClients implements Workload<Answer<Long>> {
         for (SimMember<Answer<Long>> member : cluster.members().values()) {
             RaftGroup<Answer<Long>> group = member.group();
             if (group != null) {
-                await(group.readBarrier(Consistency.LINEARIZABLE));
+                trackPending(group.readBarrier(Consistency.LINEARIZABLE));
             }
         }
     }
 
-    private void await(CompletionStage<Long> call) {
+    private void trackPending(CompletionStage<Long> call) {
         otherCalls++;
         BiConsumer<@Nullable Long, @Nullable Throwable> end = (result, failure) -> otherCalls--;
         call.whenComplete(end);
     }
 
     @Override
-    public boolean alike(StateMachine<Answer<Long>> one, StateMachine<Answer<Long>> other) {
-        return one instanceof JudgedSessions first
-                && other instanceof JudgedSessions second
-                && Arrays.equals(first.state(), second.state());
+    public boolean alike(StateMachine<Answer<Long>> left, StateMachine<Answer<Long>> right) {
+        return left instanceof CheckedSessionMachine first
+                && right instanceof CheckedSessionMachine second
+                && Arrays.equals(first.serializeState(), second.serializeState());
     }
 
     /** Does nothing, because all rules are checked during the run. */
@@ -240,7 +243,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
 
     @Override
     public String summary() {
-        return acknowledged + " acknowledged, " + refused + " rejected, " + unknown + " unknown, " + expired
+        return acknowledged + " acknowledged, " + rejected + " rejected, " + unknown + " unknown, " + expired
                 + " of expired sessions";
     }
 }

@@ -35,7 +35,7 @@ public final class LinkFaults {
     /** A message type that the link always drops, or null. */
     public @Nullable Class<? extends RaftMessage> droppedKind;
 
-    int underWay;
+    int inFlight;
     int connection;
 
     /** Resets the connection, which drops all messages in flight. */
@@ -44,7 +44,7 @@ public final class LinkFaults {
     }
 
     /** Removes all faults of the link, except for its delays. */
-    public void heal() {
+    public void clearFaults() {
         loss = 0;
         duplicate = 0;
         replayLate = 0;

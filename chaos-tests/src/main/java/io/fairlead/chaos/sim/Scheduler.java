@@ -22,22 +22,22 @@ public final class Scheduler {
 
     private final Randomness ties;
     private final List<Runnable> observers = new ArrayList<>();
-    private final ArrayDeque<Event> soon = new ArrayDeque<>();
+    private final ArrayDeque<Event> immediate = new ArrayDeque<>();
     /** A binary heap of the events that are due before {@link #sortedUntil}. */
     private Event[] heap = new Event[256];
 
     private int size;
     private long sortedUntil = 1L << SLOT_BITS;
     /** A timing wheel for later events. Most are timeouts, which would slow down every heap operation. */
-    private final @Nullable Event[] later = new Event[SLOTS];
+    private final @Nullable Event[] wheel = new Event[SLOTS];
 
-    private int laterSize;
+    private int wheelSize;
     /** The few events that are too far in the future for the timing wheel. */
-    private final PriorityQueue<Event> late = new PriorityQueue<>();
+    private final PriorityQueue<Event> overflow = new PriorityQueue<>();
 
     private long now;
     private long sequence;
-    private long executed;
+    private long executedEvents;
     private long hash = 0x5EEDL;
 
     /**
@@ -61,9 +61,9 @@ public final class Scheduler {
         }
 
         /** Called when the event is due. */
-        protected abstract void happen();
+        protected abstract void fire();
 
-        private boolean before(Event other) {
+        private boolean isBefore(Event other) {
             if (time != other.time) {
                 return time < other.time;
             }
@@ -72,7 +72,7 @@ public final class Scheduler {
 
         @Override
         public final int compareTo(Event other) {
-            return this == other ? 0 : before(other) ? -1 : 1;
+            return this == other ? 0 : isBefore(other) ? -1 : 1;
         }
 
         @Override
@@ -95,7 +95,7 @@ public final class Scheduler {
         }
 
         @Override
-        protected void happen() {
+        protected void fire() {
             action.run();
         }
     }
@@ -111,18 +111,18 @@ public final class Scheduler {
     }
 
     /** Returns the number of events executed so far. */
-    public long executed() {
-        return executed;
+    public long executedEvents() {
+        return executedEvents;
     }
 
-    /** Returns a hash of the times and labels of all executed events, and of the values passed to {@link #note}. */
+    /** Returns a hash of the times and labels of all executed events, and of the values passed to {@link #addToHash}. */
     public long hash() {
         return hash;
     }
 
     /** Mixes a value into the hash of the run. The value must be the same in every run of this seed. */
-    public void note(long fact) {
-        hash = Randomness.splitMix(hash ^ fact) + fact;
+    public void addToHash(long value) {
+        hash = Randomness.splitMix(hash ^ value) + value;
     }
 
     /** Registers an observer that is called after every event. */
@@ -135,41 +135,41 @@ public final class Scheduler {
      *
      * @param label identifies the event's type and member in the hash of the run
      */
-    public Worker.Timer at(long time, long label, Runnable action) {
+    public Worker.Timer scheduleAt(long time, long label, Runnable action) {
         Event event = new Action(label, action);
-        at(time, event);
+        scheduleAt(time, event);
         return event;
     }
 
     /** Schedules an event at {@code time}, or now if that time has passed. The event must not be queued already. */
-    public void at(long time, Event event) {
+    public void scheduleAt(long time, Event event) {
         event.time = Math.max(time, now);
         event.tieBreak = ties.next();
         event.sequence = sequence++;
         if (event.time < sortedUntil) {
             push(event);
         } else {
-            putLater(event);
+            addToWheel(event);
         }
     }
 
     /** Schedules an action after {@code delay} nanoseconds. */
-    public Worker.Timer after(long delay, long label, Runnable action) {
-        return at(now + Math.max(0, delay), label, action);
+    public Worker.Timer scheduleAfter(long delay, long label, Runnable action) {
+        return scheduleAt(now + Math.max(0, delay), label, action);
     }
 
     /** Schedules an event at the current time, ahead of all timed events. The event must not be queued already. */
-    public void soon(Event event) {
+    public void scheduleImmediately(Event event) {
         event.time = now;
         event.tieBreak = 0;
         event.sequence = sequence++;
-        soon.addLast(event);
+        immediate.addLast(event);
     }
 
     /** Executes the next event. Returns false if none is due by {@code limit}. */
-    public boolean step(long limit) {
-        Event event = soon.pollFirst();
-        while (event == null && (size > 0 || sortNextSlot(limit)) && heap[0].time <= limit) {
+    public boolean runNextEvent(long limit) {
+        Event event = immediate.pollFirst();
+        while (event == null && (size > 0 || refillHeap(limit)) && heap[0].time <= limit) {
             event = poll();
             if (event.cancelled) {
                 event = null;
@@ -179,9 +179,9 @@ public final class Scheduler {
             return false;
         }
         now = event.time;
-        executed++;
-        note(event.time ^ (event.label << 40));
-        event.happen();
+        executedEvents++;
+        addToHash(event.time ^ (event.label << 40));
+        event.fire();
         for (int i = 0; i < observers.size(); i++) {
             observers.get(i).run();
         }
@@ -190,23 +190,23 @@ public final class Scheduler {
 
     /** Executes all events that are due by {@code time}, and advances the clock to that time. */
     public void runUntil(long time) {
-        while (step(time)) {}
+        while (runNextEvent(time)) {}
         now = Math.max(now, time);
     }
 
     /** Returns the number of queued events, including cancelled ones. */
-    public int queued() {
-        return size + laterSize + late.size();
+    public int queuedEvents() {
+        return size + wheelSize + overflow.size();
     }
 
-    private void putLater(Event event) {
+    private void addToWheel(Event event) {
         if (event.time >= sortedUntil + ((long) (SLOTS - 1) << SLOT_BITS)) {
-            late.add(event);
+            overflow.add(event);
         } else {
             int slot = slotOf(event.time);
-            event.nextInSlot = later[slot];
-            later[slot] = event;
-            laterSize++;
+            event.nextInSlot = wheel[slot];
+            wheel[slot] = event;
+            wheelSize++;
         }
     }
 
@@ -218,18 +218,18 @@ public final class Scheduler {
      * Refills the empty heap from the next occupied slot of the timing wheel. Returns false if no such slot starts by
      * {@code limit}.
      */
-    private boolean sortNextSlot(long limit) {
-        while (sortedUntil <= limit && laterSize + late.size() > 0) {
+    private boolean refillHeap(long limit) {
+        while (sortedUntil <= limit && wheelSize + overflow.size() > 0) {
             int slot = slotOf(sortedUntil);
             sortedUntil += 1L << SLOT_BITS;
-            Event first = later[slot];
-            later[slot] = null;
+            Event first = wheel[slot];
+            wheel[slot] = null;
             for (Event event = first; event != null; event = event.nextInSlot) {
                 push(event);
-                laterSize--;
+                wheelSize--;
             }
-            while (!late.isEmpty() && late.element().time < sortedUntil) {
-                push(late.remove());
+            while (!overflow.isEmpty() && overflow.element().time < sortedUntil) {
+                push(overflow.remove());
             }
             if (size > 0) {
                 return true;
@@ -245,7 +245,7 @@ public final class Scheduler {
         int hole = size++;
         while (hole > 0) {
             int parent = (hole - 1) >>> 1;
-            if (!event.before(heap[parent])) {
+            if (!event.isBefore(heap[parent])) {
                 break;
             }
             heap[hole] = heap[parent];
@@ -271,10 +271,10 @@ public final class Scheduler {
             if (child >= size) {
                 break;
             }
-            if (child + 1 < size && heap[child + 1].before(heap[child])) {
+            if (child + 1 < size && heap[child + 1].isBefore(heap[child])) {
                 child++;
             }
-            if (!heap[child].before(event)) {
+            if (!heap[child].isBefore(event)) {
                 break;
             }
             heap[hole] = heap[child];

@@ -15,7 +15,7 @@ public final class SimClock implements Clock {
     private final List<Long> jumps = new ArrayList<>();
     private long wallOffsetMillis;
 
-    private long ownBase;
+    private long localBase;
     private final double rate;
 
     /**
@@ -33,7 +33,7 @@ public final class SimClock implements Clock {
 
     @Override
     public long nanoTime() {
-        return origin + own(tasks.now());
+        return origin + toLocalTime(tasks.now());
     }
 
     @Override
@@ -41,28 +41,28 @@ public final class SimClock implements Clock {
         return 1_700_000_000_000L + tasks.now() / 1_000_000 + wallOffsetMillis;
     }
 
-    private long own(long virtual) {
-        return ownBase + (long) (virtual * rate);
+    private long toLocalTime(long virtual) {
+        return localBase + (long) (virtual * rate);
     }
 
     /** Converts a duration on this clock to virtual time. */
-    public long toVirtual(long ownNanos) {
-        return (long) Math.ceil(ownNanos / rate);
+    public long toVirtualNanos(long localNanos) {
+        return (long) Math.ceil(localNanos / rate);
     }
 
     /** Lets the monotonic clock jump forward, as after a suspended machine wakes up. */
-    public void jump(long nanos) {
-        ownBase += nanos;
+    public void jumpForward(long nanos) {
+        localBase += nanos;
         jumps.add(nanos);
     }
 
     /** The sum of all jumps of the monotonic clock so far, each counted with at most {@code maxNanos}. */
-    public long jumpedNanos(long maxNanos) {
+    public long totalJumpNanos(long maxNanos) {
         return jumps.stream().mapToLong(jump -> Math.min(jump, maxNanos)).sum();
     }
 
     /** Sets the wall clock forward or back. */
-    public void stepWall(long millis) {
+    public void shiftWallClock(long millis) {
         wallOffsetMillis += millis;
     }
 }

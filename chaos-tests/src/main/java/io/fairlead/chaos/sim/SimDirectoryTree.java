@@ -69,11 +69,11 @@ final class SimDirectoryTree {
     }
 
     void create(String path, SimFile file) {
-        change(new Change(directoryOf(path), path, file, null));
+        recordChange(new Change(directoryOf(path), path, file, null));
     }
 
     void rename(String from, String to, SimFile file) {
-        change(new Change(directoryOf(to), to, file, from));
+        recordChange(new Change(directoryOf(to), to, file, from));
     }
 
     /**
@@ -81,7 +81,7 @@ final class SimDirectoryTree {
      */
     void delete(String path) {
         if (names.containsKey(path)) {
-            change(new Change(directoryOf(path), path, null, null));
+            recordChange(new Change(directoryOf(path), path, null, null));
         } else {
             directories.remove(path);
         }
@@ -95,7 +95,7 @@ final class SimDirectoryTree {
         }
     }
 
-    private void change(Change change) {
+    private void recordChange(Change change) {
         apply(change, names);
         pending.add(change);
     }
@@ -136,7 +136,7 @@ final class SimDirectoryTree {
     }
 
     /** Removes a file permanently, to simulate data loss. */
-    void lose(String path) {
+    void loseFile(String path) {
         names.remove(path);
         durableNames.remove(path);
     }

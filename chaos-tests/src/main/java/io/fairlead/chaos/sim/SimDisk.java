@@ -35,7 +35,7 @@ public final class SimDisk {
     /** Intercepts every disk operation, and may record it, fail it, or crash the process. */
     public interface Hook {
         /** Called before the operation has any effect. */
-        void before(Operation operation, String path, int bytes) throws IOException;
+        void beforeOperation(Operation operation, String path, int bytes) throws IOException;
     }
 
     /** The name under which files are reported that are still open after their deletion. */
@@ -46,7 +46,7 @@ public final class SimDisk {
     private long capacity = Long.MAX_VALUE;
     private @Nullable Mount mount;
     private long misdirectedWrites;
-    private long syncs;
+    private long syncCount;
 
     /** Creates an empty disk. {@code random} decides which unsynced writes survive a crash. */
     public SimDisk(Randomness random) {
@@ -65,13 +65,13 @@ public final class SimDisk {
     }
 
     /** Returns whether the disk has a limited capacity. */
-    public boolean isLimited() {
+    public boolean hasCapacityLimit() {
         return capacity != Long.MAX_VALUE;
     }
 
     /** Returns the number of completed syncs. */
-    public long syncs() {
-        return syncs;
+    public long syncCount() {
+        return syncCount;
     }
 
     /** Returns the total size of all files. */
@@ -116,8 +116,8 @@ public final class SimDisk {
     }
 
     /** Removes a file permanently, to simulate data loss. */
-    public void lose(String path) {
-        tree.lose(path);
+    public void loseFile(String path) {
+        tree.loseFile(path);
     }
 
     /** Returns the length of a file without its trailing zeros. */
@@ -127,7 +127,7 @@ public final class SimDisk {
     }
 
     /** Makes the given number of following writes go to random offsets of their files. */
-    public void misdirect(long writes) {
+    public void misdirectWrites(long writes) {
         misdirectedWrites = writes;
     }
 
@@ -167,11 +167,11 @@ public final class SimDisk {
             this.hook = hook;
         }
 
-        void before(Operation operation, String path, int bytes) throws IOException {
+        void beforeOperation(Operation operation, String path, int bytes) throws IOException {
             if (mount != this) {
                 throw new IOException("the process is dead");
             }
-            hook.before(operation, path, bytes);
+            hook.beforeOperation(operation, path, bytes);
             if (mount != this) {
                 throw new IOException("the process is dead");
             }
@@ -179,7 +179,7 @@ public final class SimDisk {
 
         @Override
         public DiskFile open(String path, boolean create) throws IOException {
-            before(Operation.READ, path, 0);
+            beforeOperation(Operation.READ, path, 0);
             SimFile file = tree.file(path);
             if (file == null) {
                 if (!create) {
@@ -188,7 +188,7 @@ public final class SimDisk {
                 if (!tree.isDirectory(SimDirectoryTree.directoryOf(path))) {
                     throw new NoSuchFileException(path, null, "the directory does not exist");
                 }
-                before(Operation.CHANGE, path, 0);
+                beforeOperation(Operation.CHANGE, path, 0);
                 file = new SimFile();
                 tree.create(path, file);
             }
@@ -197,25 +197,25 @@ public final class SimDisk {
 
         @Override
         public boolean exists(String path) throws IOException {
-            before(Operation.READ, path, 0);
+            beforeOperation(Operation.READ, path, 0);
             return tree.file(path) != null || tree.isDirectory(path);
         }
 
         @Override
         public List<String> list(String directory) throws IOException {
-            before(Operation.READ, directory, 0);
+            beforeOperation(Operation.READ, directory, 0);
             return tree.list(directory);
         }
 
         @Override
         public void createDirectories(String directory) throws IOException {
-            before(Operation.CHANGE, directory, 0);
+            beforeOperation(Operation.CHANGE, directory, 0);
             tree.createDirectories(directory);
         }
 
         @Override
         public void rename(String from, String to) throws IOException {
-            before(Operation.CHANGE, from, 0);
+            beforeOperation(Operation.CHANGE, from, 0);
             SimFile file = tree.file(from);
             if (file == null) {
                 throw new NoSuchFileException(from);
@@ -225,14 +225,14 @@ public final class SimDisk {
 
         @Override
         public void delete(String path) throws IOException {
-            before(Operation.CHANGE, path, 0);
+            beforeOperation(Operation.CHANGE, path, 0);
             tree.delete(path);
         }
 
         @Override
         public void syncDirectory(String directory) throws IOException {
-            before(Operation.SYNC_DIRECTORY, directory, 0);
-            syncs++;
+            beforeOperation(Operation.SYNC_DIRECTORY, directory, 0);
+            syncCount++;
             tree.sync(directory);
         }
 
@@ -243,7 +243,7 @@ public final class SimDisk {
 
         @Override
         public AutoCloseable lock(String path) throws IOException {
-            before(Operation.CHANGE, path, 0);
+            beforeOperation(Operation.CHANGE, path, 0);
             return () -> {};
         }
     }
@@ -261,22 +261,22 @@ public final class SimDisk {
             owner.openFiles.merge(file, 1, Integer::sum);
         }
 
-        private void before(Operation operation, int bytes) throws IOException {
+        private void beforeOperation(Operation operation, int bytes) throws IOException {
             if (closed) {
                 throw new IOException(path + " is closed");
             }
-            owner.before(operation, path, bytes);
+            owner.beforeOperation(operation, path, bytes);
         }
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            before(Operation.READ, target.remaining());
+            beforeOperation(Operation.READ, target.remaining());
             return file.read(target, position);
         }
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            before(Operation.WRITE, source.remaining());
+            beforeOperation(Operation.WRITE, source.remaining());
             long growth = position + source.remaining() - file.size();
             if (capacity != Long.MAX_VALUE && growth > 0 && usedBytes() + growth > capacity) {
                 throw new IOException("No space left on device");
@@ -292,24 +292,24 @@ public final class SimDisk {
         @Override
         public void sync() throws IOException {
             try {
-                before(Operation.SYNC, 0);
+                beforeOperation(Operation.SYNC, 0);
             } catch (IOException e) {
-                file.syncFailed();
+                file.onSyncFailed();
                 throw e;
             }
-            syncs++;
+            syncCount++;
             file.sync();
         }
 
         @Override
         public long size() throws IOException {
-            before(Operation.READ, 0);
+            beforeOperation(Operation.READ, 0);
             return file.size();
         }
 
         @Override
         public void truncate(long size) throws IOException {
-            before(Operation.CHANGE, 0);
+            beforeOperation(Operation.CHANGE, 0);
             file.truncate(size);
         }
 
@@ -317,7 +317,7 @@ public final class SimDisk {
         public void close() {
             if (!closed) {
                 closed = true;
-                owner.openFiles.computeIfPresent(file, (one, count) -> count == 1 ? null : count - 1);
+                owner.openFiles.computeIfPresent(file, (key, count) -> count == 1 ? null : count - 1);
             }
         }
     }

@@ -22,13 +22,13 @@ final class SimFile {
         final int position;
         final int length;
         final byte @Nullable [] bytes;
-        final boolean cuts;
+        final boolean isTruncation;
 
-        Change(long position, int length, byte @Nullable [] bytes, boolean cuts) {
+        Change(long position, int length, byte @Nullable [] bytes, boolean isTruncation) {
             this.position = Math.toIntExact(position);
             this.length = length;
             this.bytes = bytes;
-            this.cuts = cuts;
+            this.isTruncation = isTruncation;
         }
     }
 
@@ -41,8 +41,8 @@ final class SimFile {
         int size;
 
         void apply(Change change) {
-            if (change.cuts) {
-                cut(change.position);
+            if (change.isTruncation) {
+                truncate(change.position);
             } else {
                 put(change, 0, change.length);
             }
@@ -72,7 +72,7 @@ final class SimFile {
             size = Math.max(size, end);
         }
 
-        void cut(int newSize) {
+        void truncate(int newSize) {
             if (newSize < size) {
                 putZeros(newSize, size - newSize);
             }
@@ -125,7 +125,7 @@ final class SimFile {
             bytes = new byte[length];
             source.get(bytes);
         }
-        change(new Change(position, length, bytes, false));
+        recordChange(new Change(position, length, bytes, false));
     }
 
     private static boolean isZero(ByteBuffer source) {
@@ -141,10 +141,10 @@ final class SimFile {
     }
 
     void truncate(long size) {
-        change(new Change(size, 0, null, true));
+        recordChange(new Change(size, 0, null, true));
     }
 
-    private void change(Change change) {
+    private void recordChange(Change change) {
         written.apply(change);
         pending.add(change);
     }
@@ -157,7 +157,7 @@ final class SimFile {
     /**
      * Simulates a failed sync. The dirty pages are marked clean, so a later sync succeeds without making them durable.
      */
-    void syncFailed() {
+    void onSyncFailed() {
         pending.clear();
     }
 
@@ -190,29 +190,29 @@ final class SimFile {
                 }
             }
         } else if (mode == 3) {
-            int whole = (int) random.below(pending.size());
-            pending.subList(0, whole).forEach(durable::apply);
-            tear(pending.get(whole), random);
+            int intactCount = (int) random.below(pending.size());
+            pending.subList(0, intactCount).forEach(durable::apply);
+            applyTornWrite(pending.get(intactCount), random);
         }
         pending.clear();
         written.copyFrom(durable);
     }
 
     /** Applies a torn write: each sector randomly gets the old data, the new data, zeros or garbage. */
-    private void tear(Change change, Randomness random) {
-        if (change.cuts) {
+    private void applyTornWrite(Change change, Randomness random) {
+        if (change.isTruncation) {
             return;
         }
         int from = 0;
         int position = change.position;
         while (from < change.length) {
             int length = Math.min(change.length - from, SECTOR - (position + from) % SECTOR);
-            long fate = random.below(5);
-            if (fate <= 1) {
+            long outcome = random.below(5);
+            if (outcome <= 1) {
                 durable.put(change, from, length);
-            } else if (fate == 2) {
+            } else if (outcome == 2) {
                 durable.putZeros(position + from, length);
-            } else if (fate == 3) {
+            } else if (outcome == 3) {
                 byte[] garbage = new byte[length];
                 for (int i = 0; i < length; i++) {
                     garbage[i] = (byte) random.next();

@@ -59,15 +59,15 @@ public final class SimNetwork {
      * Registers an observer that gets each message and its group ID when it is sent. The parts of a heartbeat bundle
      * are reported separately.
      */
-    public void onEverySend(ObjLongConsumer<RaftMessage> observer) {
+    public void addSendObserver(ObjLongConsumer<RaftMessage> observer) {
         sendObservers.add(observer);
     }
 
     /**
      * Withholds the messages that match a predicate from now on. They can be delivered later with {@link #deliverNow}.
      */
-    public void intercept(Predicate<RaftMessage> takes) {
-        interceptor = takes;
+    public void intercept(Predicate<RaftMessage> predicate) {
+        interceptor = predicate;
     }
 
     /** Delivers a message that was intercepted, or a copy of one, unless its link is blocked. */
@@ -87,14 +87,14 @@ public final class SimNetwork {
     }
 
     /** Creates the transport of one process run. It reaches only members with the same cluster ID. */
-    public SimTransport transport(long clusterId, long member, SimWorkers life) {
-        return new SimTransport(this, clusterId, member, life);
+    public SimTransport transport(long clusterId, long member, SimWorkers workers) {
+        return new SimTransport(this, clusterId, member, workers);
     }
 
     /** Resets a connection, which drops its in-flight messages. The sender is notified after a random delay. */
-    public void reset(long from, long to) {
+    public void resetConnection(long from, long to) {
         link(from, to).reset();
-        tellUnreachable(from, to);
+        notifyUnreachable(from, to);
     }
 
     /** Stops the delayed redelivery of old messages. */
@@ -121,26 +121,26 @@ public final class SimNetwork {
     /** Sends a message now. */
     public void send(long groupId, RaftMessage message) {
         if (message instanceof HeartbeatBundle bundle) {
-            bundle.parts().forEach(part -> observed(part.groupId(), part.message()));
+            bundle.parts().forEach(part -> notifySendObservers(part.groupId(), part.message()));
         } else {
-            observed(groupId, message);
+            notifySendObservers(groupId, message);
         }
         counts.sent++;
         int from = (int) message.from(); // Read once, because calls on the many message types are slow.
         int to = (int) message.to();
         LinkFaults link = links[from][to];
         long cluster = clusters[from];
-        boolean known = receivers[to] != null && isWelcome(cluster, to);
+        boolean known = receivers[to] != null && isInCluster(cluster, to);
         if (link.blocked || !known) {
-            counts.cut++;
+            counts.unreachable++;
             trace.add(from, known ? "blocked by partition:" : "receiver unavailable:", message);
             if (random.chance(0.3)) {
-                tellUnreachable(from, to);
+                notifyUnreachable(from, to);
             }
             return;
         }
         boolean kindDropped = link.droppedKind != null && link.droppedKind.isInstance(message);
-        boolean full = link.capacity > 0 && link.underWay >= link.capacity && random.chance(0.8);
+        boolean full = link.capacity > 0 && link.inFlight >= link.capacity && random.chance(0.8);
         if (kindDropped || full || interceptor.test(message) || random.chance(link.loss)) {
             counts.lost++;
             trace.add(from, "lost", message);
@@ -150,16 +150,16 @@ public final class SimNetwork {
         long arrival = Math.max(
                 base + link.minDelay + random.exponential(link.meanExtraDelay), link.cloggedUntil + counts.sent % 1000);
         long label = LABEL_DELIVER | ((long) to << 8) | ((long) from << 16);
-        scheduler.at(arrival, new Delivery(label, cluster, to, groupId, message, link));
+        scheduler.scheduleAt(arrival, new Delivery(label, cluster, to, groupId, message, link));
         if (random.chance(link.duplicate)) {
             counts.duplicated++;
             long again = arrival + random.below(link.duplicateSpread + 1);
-            scheduler.at(again, new Delivery(label, cluster, to, groupId, message, link));
+            scheduler.scheduleAt(again, new Delivery(label, cluster, to, groupId, message, link));
         }
         if (link.replayLate > 0 && random.chance(link.replayLate)) {
             long late = arrival + 1_000_000_000L + random.below(20_000_000_000L);
-            scheduler.at(late, label, () -> {
-                if (replaying && isWelcome(cluster, to)) {
+            scheduler.scheduleAt(late, label, () -> {
+                if (replaying && isInCluster(cluster, to)) {
                     counts.replayed++;
                     deliver(to, groupId, message, link, base, "gets a delayed duplicate of");
                 }
@@ -170,11 +170,11 @@ public final class SimNetwork {
     /**
      * Returns whether the receiver belongs to the given cluster. A real handshake rejects senders of other clusters.
      */
-    private boolean isWelcome(long cluster, int to) {
+    private boolean isInCluster(long cluster, int to) {
         return clusters[to] == cluster;
     }
 
-    private void observed(long groupId, RaftMessage message) {
+    private void notifySendObservers(long groupId, RaftMessage message) {
         for (int i = 0; i < sendObservers.size(); i++) {
             sendObservers.get(i).accept(message, groupId);
         }
@@ -199,30 +199,30 @@ public final class SimNetwork {
             this.link = link;
             this.connection = link.connection;
             this.sentAt = tasks.now();
-            link.underWay++;
+            link.inFlight++;
         }
 
         @Override
-        protected void happen() {
-            link.underWay--;
-            if (link.connection == connection && isWelcome(cluster, to)) {
+        protected void fire() {
+            link.inFlight--;
+            if (link.connection == connection && isInCluster(cluster, to)) {
                 deliver(to, groupId, message, link, sentAt, "gets");
             } else {
                 counts.lost++;
-                trace.arrives(to, sentAt, "misses", message);
+                trace.recordArrival(to, sentAt, "misses", message);
             }
         }
     }
 
-    private void deliver(int to, long groupId, RaftMessage message, LinkFaults link, long sentAt, String what) {
+    private void deliver(int to, long groupId, RaftMessage message, LinkFaults link, long sentAt, String description) {
         Transport.@Nullable Receiver receiver = receivers[to];
         if (receiver == null || link.blocked) {
-            counts.cut++;
-            trace.arrives(to, sentAt, "misses", message);
+            counts.unreachable++;
+            trace.recordArrival(to, sentAt, "misses", message);
             return;
         }
         counts.delivered++;
-        trace.arrives(to, sentAt, what, message);
+        trace.recordArrival(to, sentAt, description, message);
         receiver.onMessage(groupId, copyOf(message));
     }
 
@@ -252,9 +252,9 @@ public final class SimNetwork {
         return message;
     }
 
-    private void tellUnreachable(long from, long to) {
+    private void notifyUnreachable(long from, long to) {
         Transport.@Nullable Receiver sender = receivers[(int) from];
-        scheduler.at(tasks.now() + 1_000_000 + random.below(20_000_000), LABEL_UNREACHABLE | (to << 8), () -> {
+        scheduler.scheduleAt(tasks.now() + 1_000_000 + random.below(20_000_000), LABEL_UNREACHABLE | (to << 8), () -> {
             if (sender != null && receivers[(int) from] == sender) {
                 sender.onUnreachable(to);
             }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimTasks {
     private final Scheduler scheduler;
-    private @Nullable SimWorker current;
+    private @Nullable SimWorker currentWorker;
     private long used;
-    private long touched;
+    private long steppedMember;
 
     /** Creates a task tracker that uses the scheduler's virtual time. */
     public SimTasks(Scheduler scheduler) {
@@ -25,41 +25,41 @@ public final class SimTasks {
     }
 
     /** Returns whether the running task is on a consensus loop. */
-    public boolean isOnLoop() {
-        SimWorker running = current;
-        return running != null && running.isLoop();
+    public boolean isOnConsensusLoop() {
+        SimWorker running = currentWorker;
+        return running != null && running.isConsensusLoop();
     }
 
     /** Adds {@code nanos} to the virtual time that the running task has consumed. */
-    public void use(long nanos) {
+    public void consumeTime(long nanos) {
         used += nanos;
     }
 
-    @Nullable SimWorker current() {
-        return current;
+    @Nullable SimWorker currentWorker() {
+        return currentWorker;
     }
 
     /** Returns the member whose consensus loop has run since the last call; 0 if none has. */
-    public long takeTouched() {
-        long member = touched;
-        touched = 0;
+    public long takeSteppedMember() {
+        long member = steppedMember;
+        steppedMember = 0;
         return member;
     }
 
     /** Runs a task, and returns the additional virtual time that it consumed. */
     long run(SimWorker worker, Runnable task) {
-        SimWorker outer = current;
+        SimWorker outer = currentWorker;
         long outerUsed = used;
-        current = worker;
+        currentWorker = worker;
         used = 0;
-        if (worker.isLoop()) {
-            touched = worker.member();
+        if (worker.isConsensusLoop()) {
+            steppedMember = worker.member();
         }
         try {
             task.run();
             return used;
         } finally {
-            current = outer;
+            currentWorker = outer;
             used = outerUsed;
         }
     }

@@ -16,16 +16,16 @@ public final class SimTransport implements Transport {
     private final SimNetwork network;
     private final long clusterId;
     private final long member;
-    private final SimWorkers life;
+    private final SimWorkers workers;
     private final BitSet peers = new BitSet(SimNetwork.MAX_MEMBERS + 1);
     private final BitSet callers = new BitSet(SimNetwork.MAX_MEMBERS + 1);
     private @Nullable Receiver receiver;
 
-    SimTransport(SimNetwork network, long clusterId, long member, SimWorkers life) {
+    SimTransport(SimNetwork network, long clusterId, long member, SimWorkers workers) {
         this.network = network;
         this.clusterId = clusterId;
         this.member = member;
-        this.life = life;
+        this.workers = workers;
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class SimTransport implements Transport {
     @Override
     public void send(long groupId, RaftMessage message) {
         int to = (int) message.to();
-        if (life.isAlive() && (peers.get(to) || callers.get(to))) {
+        if (workers.isAlive() && (peers.get(to) || callers.get(to))) {
             network.send(groupId, message);
         }
     }

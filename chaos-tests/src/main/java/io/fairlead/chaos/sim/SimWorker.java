@@ -9,29 +9,29 @@ final class SimWorker implements Worker {
     private static final long LABEL = 1;
     private static final int MAX_SPINS = 100;
 
-    private final SimWorkers life;
+    private final SimWorkers workers;
     private final String name;
     private final long label;
     private final boolean loop;
     private final Deque<Runnable> queue = new ArrayDeque<>();
-    private final Turn turn;
+    private final NextTaskEvent nextTaskEvent;
     private boolean closed;
-    private boolean arranged;
+    private boolean isScheduled;
     private long busyUntil;
     private int spins;
 
     /** A timer that adds its task to the worker's queue when it expires. */
-    private final class Timed extends Scheduler.Event implements Runnable {
+    private final class TimerTask extends Scheduler.Event implements Runnable {
         private final Runnable action;
 
-        Timed(Runnable action) {
+        TimerTask(Runnable action) {
             super(label);
             this.action = action;
         }
 
         @Override
-        protected void happen() {
-            add(this);
+        protected void fire() {
+            enqueue(this);
         }
 
         @Override
@@ -39,66 +39,67 @@ final class SimWorker implements Worker {
             action.run();
         }
 
-        boolean isWanted() {
+        boolean isActive() {
             return !isCancelled();
         }
     }
 
     /** The scheduler event that runs the worker's next task. Each worker reuses one instance. */
-    private final class Turn extends Scheduler.Event {
-        Turn() {
+    private final class NextTaskEvent extends Scheduler.Event {
+        NextTaskEvent() {
             super(label);
         }
 
         @Override
-        protected void happen() {
-            turn();
+        protected void fire() {
+            runNextTask();
         }
     }
 
-    SimWorker(SimWorkers life, String name) {
-        this.life = life;
+    SimWorker(SimWorkers workers, String name) {
+        this.workers = workers;
         this.name = name;
         this.loop = name.startsWith("raft-loop");
-        this.label = LABEL | (life.member << 8) | ((name.hashCode() & 0xFFFFL) << 24);
-        this.turn = new Turn();
+        this.label = LABEL | (workers.member << 8) | ((name.hashCode() & 0xFFFFL) << 24);
+        this.nextTaskEvent = new NextTaskEvent();
     }
 
     /** Returns whether this worker is a consensus loop. */
-    boolean isLoop() {
+    boolean isConsensusLoop() {
         return loop;
     }
 
     long member() {
-        return life.member;
+        return workers.member;
     }
 
-    int queued() {
+    int queuedTasks() {
         return queue.size();
     }
 
     @Override
     public void execute(Runnable task) {
         spins = 0;
-        add(task);
+        enqueue(task);
     }
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
         spins = delayNanos <= 0 ? spins + 1 : 0;
         if (spins == MAX_SPINS) {
-            life.failed(new AssertionError(
+            workers.reportFailure(new AssertionError(
                     "L6 no busy loops: " + this + " scheduled a task without delay " + MAX_SPINS + " times in a row"));
         }
-        Timed timer = new Timed(task);
-        life.scheduler.at(life.scheduler.now() + life.clock.toVirtual(Math.max(0, delayNanos)), timer);
+        TimerTask timer = new TimerTask(task);
+        workers.scheduler.scheduleAt(
+                workers.scheduler.now() + workers.clock.toVirtualNanos(Math.max(0, delayNanos)), timer);
         return timer;
     }
 
-    private void add(Runnable task) {
-        if (!closed && life.isAlive()) {
+    private void enqueue(Runnable task) {
+        if (!closed && workers.isAlive()) {
             queue.addLast(task);
-            arrange();
+            scheduleNextTask();
         }
     }
 
@@ -107,49 +108,49 @@ final class SimWorker implements Worker {
      * consensus loop handles external input immediately and is busy afterwards, which lets half of all events bypass
      * the scheduler's heap.
      */
-    private void arrange() {
-        if (arranged || queue.isEmpty()) {
+    private void scheduleNextTask() {
+        if (isScheduled || queue.isEmpty()) {
             return;
         }
-        arranged = true;
-        long now = life.scheduler.now();
-        long begins = Math.max(Math.max(now, busyUntil), life.pausedUntil());
-        long cost = life.taskCost(name);
-        if (loop && begins == now && life.tasks.current() == null) {
+        isScheduled = true;
+        long now = workers.scheduler.now();
+        long begins = Math.max(Math.max(now, busyUntil), workers.pausedUntil());
+        long cost = workers.nextTaskDuration(name);
+        if (loop && begins == now && workers.tasks.currentWorker() == null) {
             busyUntil = now + cost;
-            life.scheduler.soon(turn);
+            workers.scheduler.scheduleImmediately(nextTaskEvent);
         } else {
-            life.scheduler.at(begins + cost, turn);
+            workers.scheduler.scheduleAt(begins + cost, nextTaskEvent);
         }
     }
 
-    private void turn() {
-        arranged = false;
-        if (closed || !life.isAlive()) {
+    private void runNextTask() {
+        isScheduled = false;
+        if (closed || !workers.isAlive()) {
             return;
         }
-        if (life.scheduler.now() >= life.pausedUntil()) {
+        if (workers.scheduler.now() >= workers.pausedUntil()) {
             Runnable task = queue.pollFirst();
-            if (task != null && !(task instanceof Timed timed && !timed.isWanted())) {
+            if (task != null && !(task instanceof TimerTask timed && !timed.isActive())) {
                 run(task);
             }
         }
-        arrange();
+        scheduleNextTask();
     }
 
     private void run(Runnable task) {
         try {
-            busyUntil = Math.max(busyUntil, life.scheduler.now()) + life.tasks.run(this, task);
+            busyUntil = Math.max(busyUntil, workers.scheduler.now()) + workers.tasks.run(this, task);
         } catch (SimulatedCrash crash) {
-            life.kill();
+            workers.kill();
         } catch (RuntimeException | Error error) {
-            life.failed(error);
+            workers.reportFailure(error);
         }
     }
 
     @Override
     public boolean isCurrent() {
-        return life.tasks.current() == this;
+        return workers.tasks.currentWorker() == this;
     }
 
     @Override
@@ -160,6 +161,6 @@ final class SimWorker implements Worker {
 
     @Override
     public String toString() {
-        return "n" + life.member + "/" + name;
+        return "n" + workers.member + "/" + name;
     }
 }

@@ -25,7 +25,7 @@ public final class SimWorkers implements Workers {
     private boolean alive = true;
     private long pausedUntil;
     private double slowness = 1;
-    private long executed;
+    private long executedTasks;
     private ToLongFunction<String> waits = worker -> 0;
 
     /**
@@ -56,12 +56,12 @@ public final class SimWorkers implements Workers {
     }
 
     /** Returns the number of queued tasks, excluding timers that have not expired. */
-    public int queued() {
-        int queued = 0;
+    public int queuedTasks() {
+        int queuedTasks = 0;
         for (SimWorker worker : workers) {
-            queued += worker.queued();
+            queuedTasks += worker.queuedTasks();
         }
-        return queued;
+        return queuedTasks;
     }
 
     /** Kills the process immediately, so that no further task runs. */
@@ -92,22 +92,22 @@ public final class SimWorkers implements Workers {
     }
 
     /** Returns the number of tasks that have been scheduled to run. */
-    public long executed() {
-        return executed;
+    public long executedTasks() {
+        return executedTasks;
     }
 
     /** Returns the duration of a worker's next task: a random CPU time plus the worker's I/O wait. */
-    long taskCost(String worker) {
-        executed++;
+    long nextTaskDuration(String worker) {
+        executedTasks++;
         return (long) ((1_000 + random.below(15_000)) * slowness) + waits.applyAsLong(worker);
     }
 
     /** Sets the function that gives each task's I/O wait by worker name, such as the log writer's disk latency. */
-    public void waiting(ToLongFunction<String> waitNanos) {
+    public void setIoWait(ToLongFunction<String> waitNanos) {
         waits = waitNanos;
     }
 
-    void failed(Throwable error) {
+    void reportFailure(Throwable error) {
         if (alive) {
             uncaught.accept(error);
         }

@@ -18,7 +18,7 @@ public final class Trace {
     private final long[] sent;
     private final long[] actors;
     private final State[] states;
-    private final String[] whats;
+    private final String[] descriptions;
     private final @Nullable Object[] details;
     private long count;
     private boolean echo;
@@ -46,27 +46,27 @@ public final class Trace {
      * @param sentAt the send time of an arriving message; -1 for other events
      * @param actor the member's ID, or 0 for the simulator
      * @param state the member's state after the event
-     * @param what a description of the event
+     * @param description a description of the event
      * @param detail the related object, such as a message
      */
-    public record Happening(
+    public record TraceEvent(
             long time,
             long sentAt,
             long actor,
             State state,
-            String what,
+            String description,
             @Nullable Object detail) {
         /** Formats the event's time, member and description as columns. */
         @Override
         public String toString() {
             long micros = time / 1000;
-            String who = actor == 0 ? "sim" : "n" + actor;
-            return String.format("%6d.%06ds %-4s %s", micros / 1_000_000, micros % 1_000_000, who, text());
+            String identity = actor == 0 ? "sim" : "n" + actor;
+            return String.format("%6d.%06ds %-4s %s", micros / 1_000_000, micros % 1_000_000, identity, text());
         }
 
         /** Returns the event's description and detail, without its time and member. */
         public String text() {
-            return detail == null ? what : what + " " + detail;
+            return detail == null ? description : description + " " + detail;
         }
     }
 
@@ -78,12 +78,12 @@ public final class Trace {
         actors = new long[capacity];
         states = new State[capacity];
         Arrays.fill(states, State.SAME);
-        whats = new String[capacity];
+        descriptions = new String[capacity];
         details = new Object[capacity];
     }
 
     /** Sets whether each event is also printed when it is recorded. */
-    public void echo(boolean on) {
+    public void setEcho(boolean on) {
         echo = on;
     }
 
@@ -95,44 +95,44 @@ public final class Trace {
     /**
      * Records an event of a member, or of the simulator if {@code actor} is 0. {@code detail} must not change later.
      */
-    public void add(long actor, String what, @Nullable Object detail) {
-        add(actor, State.SAME, NEVER, what, detail);
+    public void add(long actor, String description, @Nullable Object detail) {
+        add(actor, State.SAME, NEVER, description, detail);
     }
 
     /** Records that a member has changed its state. */
-    public void becomes(long actor, State state, String what, @Nullable Object detail) {
-        add(actor, state, NEVER, what, detail);
+    public void recordStateChange(long actor, State state, String description, @Nullable Object detail) {
+        add(actor, state, NEVER, description, detail);
     }
 
     /** Records the arrival of a message at a member. */
-    public void arrives(long actor, long sentAt, String what, Object message) {
-        add(actor, State.SAME, sentAt, what, message);
+    public void recordArrival(long actor, long sentAt, String description, Object message) {
+        add(actor, State.SAME, sentAt, description, message);
     }
 
-    private void add(long actor, State state, long sentAt, String what, @Nullable Object detail) {
+    private void add(long actor, State state, long sentAt, String description, @Nullable Object detail) {
         int slot = (int) (count++ % times.length);
         times[slot] = scheduler.now();
         sent[slot] = sentAt;
         actors[slot] = actor;
         states[slot] = state;
-        whats[slot] = what;
+        descriptions[slot] = description;
         details[slot] = detail;
         if (echo) {
-            System.out.println(happening(slot));
+            System.out.println(eventAt(slot));
         }
     }
 
     /** Returns the last {@code limit} events, oldest first. */
-    public List<Happening> last(int limit) {
-        List<Happening> happenings = new ArrayList<>();
+    public List<TraceEvent> lastEvents(int limit) {
+        List<TraceEvent> events = new ArrayList<>();
         long first = Math.max(0, count - Math.min(limit, times.length));
         for (long i = first; i < count; i++) {
-            happenings.add(happening((int) (i % times.length)));
+            events.add(eventAt((int) (i % times.length)));
         }
-        return happenings;
+        return events;
     }
 
-    private Happening happening(int slot) {
-        return new Happening(times[slot], sent[slot], actors[slot], states[slot], whats[slot], details[slot]);
+    private TraceEvent eventAt(int slot) {
+        return new TraceEvent(times[slot], sent[slot], actors[slot], states[slot], descriptions[slot], details[slot]);
     }
 }

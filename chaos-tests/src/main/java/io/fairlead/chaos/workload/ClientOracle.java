@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * Detects lost writes, stale reads, wrong results and duplicate execution as they happen. No search is needed, because
  * every written value is unique, every result contains a log index, and this class replays the log itself.
  */
-final class ClientOracle extends Invariant implements Invariant.SeesCommands {
+final class ClientOracle extends Invariant implements Invariant.CommandObserver {
     /**
      * The effect of an applied command.
      *
      * @param index the command's log index
-     * @param done false for a failed compare-and-set, otherwise true
+     * @param succeeded false for a failed compare-and-set, otherwise true
      * @param written the log index that wrote the value that the key has after the command
      */
-    record Effect(long index, boolean done, long written) {}
+    record Effect(long index, boolean succeeded, long written) {}
 
     private final Map<Long, Effect> effects = new HashMap<>();
-    private final Set<Long> refused = new HashSet<>();
+    private final Set<Long> rejected = new HashSet<>();
     private final Map<Long, Long> content = new HashMap<>();
     private final Map<Long, MapMachine.Result> written = new HashMap<>();
     private final Map<Long, Long> keyOfValue = new HashMap<>();
-    private final Map<Long, Long> floors = new HashMap<>();
+    private final Map<Long, Long> minReadIndexes = new HashMap<>();
     private long replayed;
 
     ClientOracle() {
@@ -39,7 +39,7 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
     @Override
     public void onApplied(MemberView member, Command command) {
         long serial = MapCommand.serialOf(command.payload());
-        if (refused.contains(serial)) {
+        if (rejected.contains(serial)) {
             throw violation("command " + serial + ", rejected as having no effect, is applied at " + command.index());
         }
         Effect known = effects.get(serial);
@@ -58,13 +58,15 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
     private void replay(MapCommand command, long index) {
         replayed = index;
         KvModel.Input input = command.input();
-        boolean done = input.kind() == KvModel.Kind.PUT || content.getOrDefault(input.key(), 0L) == input.expected();
-        if (done) {
+        boolean succeeded =
+                input.kind() == KvModel.Kind.PUT || content.getOrDefault(input.key(), 0L) == input.expected();
+        if (succeeded) {
             content.put(input.key(), input.value());
             keyOfValue.put(input.value(), input.key());
             written.put(input.value(), new MapMachine.Result(index, input.value()));
         }
-        effects.put(command.serial(), new Effect(index, done, writtenAt(content.getOrDefault(input.key(), 0L))));
+        effects.put(
+                command.serial(), new Effect(index, succeeded, writeIndexOf(content.getOrDefault(input.key(), 0L))));
     }
 
     /** Returns the effect of a command, or null if no member has applied it. */
@@ -73,14 +75,14 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
     }
 
     /** The index at which a value was written; 0 if it never was. */
-    long writtenAt(long value) {
+    long writeIndexOf(long value) {
         MapMachine.Result result = written.get(value);
         return result == null ? 0 : result.index();
     }
 
     /** Records that a write was rejected, and so must never take effect. */
-    void refused(long serial) {
-        refused.add(serial);
+    void recordRejection(long serial) {
+        rejected.add(serial);
         Effect effect = effects.get(serial);
         if (effect != null) {
             throw violation("command " + serial + " was rejected as having no effect, but has " + effect);
@@ -88,19 +90,19 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
     }
 
     /** Checks the result of an acknowledged write against the log. */
-    void acknowledged(long serial, KvModel.Input input, MapMachine.Result result) {
+    void checkWrite(long serial, KvModel.Input input, MapMachine.Result result) {
         Effect effect = effects.get(serial);
-        if (effect == null || effect.index() != result.index() || effect.done() != (result.value() == 1)) {
+        if (effect == null || effect.index() != result.index() || effect.succeeded() != (result.value() == 1)) {
             throw violation("command " + serial + " was answered " + result + ", but the log has " + effect);
         }
-        if (effect.done()) {
-            floors.merge(input.key(), result.index(), Math::max);
+        if (effect.succeeded()) {
+            minReadIndexes.merge(input.key(), result.index(), Math::max);
         }
     }
 
     /** Returns the lowest log index that a linearizable read of a key may return if it starts now. */
-    long floor(long key) {
-        return floors.getOrDefault(key, 0L);
+    long minReadIndex(long key) {
+        return minReadIndexes.getOrDefault(key, 0L);
     }
 
     /**
@@ -110,7 +112,7 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
      *     any client had seen for the key. For a stale read, it is the highest that this client has seen
      *     (read-your-writes, monotonic reads).
      */
-    void observed(long key, MapMachine.Result result, long atLeast, long member) {
+    void checkRead(long key, MapMachine.Result result, long atLeast, long member) {
         if (result.index() < atLeast) {
             throw violation("member " + member + " served a read of key " + key + " from index " + result.index()
                     + ", when its client had to see " + atLeast);
@@ -122,6 +124,6 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
             throw violation(
                     "key " + key + " was read as " + result + ", but the log has " + written.get(result.value()));
         }
-        floors.merge(key, result.index(), Math::max);
+        minReadIndexes.merge(key, result.index(), Math::max);
     }
 }

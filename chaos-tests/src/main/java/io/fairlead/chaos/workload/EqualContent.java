@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Checks that all members' maps have the same content at each log index. */
-final class EqualContent extends Invariant implements Invariant.SeesCommands {
+final class EqualContent extends Invariant implements Invariant.CommandObserver {
     private final Map<Long, Long> digests = new HashMap<>();
 
     EqualContent() {

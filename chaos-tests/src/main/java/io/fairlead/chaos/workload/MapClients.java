@@ -7,7 +7,7 @@ import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.cluster.SimCluster;
 import io.fairlead.chaos.cluster.SimMember;
 import io.fairlead.chaos.sim.Randomness;
-import io.fairlead.chaos.sim.Rarities;
+import io.fairlead.chaos.sim.RareConditions;
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
@@ -31,29 +31,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MapClients implements Workload<MapMachine.Result> {
     private static final long LABEL = 9;
-    private static final double OLD_READS = 0.2;
-    private static final double HASTY_RUNS = 0.5;
-    private static final double CALLS_AT_ONCE = 0.3;
+    private static final double STALE_READ_FRACTION = 0.2;
+    private static final double REENTRANT_RUN_FRACTION = 0.5;
+    private static final double REENTRANT_CALL_FRACTION = 0.3;
     private static final Duration MAX_STALENESS = Duration.ofSeconds(2);
 
     private final SimCluster<MapMachine.Result> cluster;
     private final Load load;
     private final Randomness random;
     private final List<Call> calls = new ArrayList<>();
-    private final List<Call> forgotten = new ArrayList<>();
+    private final List<Call> timedOut = new ArrayList<>();
     private final ClientOracle oracle = new ClientOracle();
-    private final Questions questions;
+    private final QueryClient queries;
     /** Decides whether a client sends its next request from within the response callback. Most runs never do that. */
-    private final Randomness haste;
+    private final Randomness reentrantRandom;
 
-    private final boolean hasty;
-    private final boolean leavesReadsToTheGroup;
+    private final boolean sendsFromCallbacks;
+    private final boolean usesGroupRead;
     private long nextSerial = 1;
     private long nextProcess = 1;
     private int pending;
     private boolean running;
     private long acknowledged;
-    private long refused;
+    private long rejected;
     private long unknown;
 
     /**
@@ -81,20 +81,21 @@ public final class MapClients implements Workload<MapMachine.Result> {
         this.cluster = cluster;
         this.load = load;
         this.random = Randomness.of(cluster.seed(), "clients");
-        this.questions = new Questions(cluster);
-        this.haste = Randomness.of(cluster.seed(), "haste");
-        this.hasty = Rarities.has(cluster.seed()) && haste.chance(HASTY_RUNS);
-        this.leavesReadsToTheGroup = Rarities.has(cluster.seed())
+        this.queries = new QueryClient(cluster);
+        this.reentrantRandom = Randomness.of(cluster.seed(), "haste");
+        this.sendsFromCallbacks =
+                RareConditions.areEnabledFor(cluster.seed()) && reentrantRandom.chance(REENTRANT_RUN_FRACTION);
+        this.usesGroupRead = RareConditions.areEnabledFor(cluster.seed())
                 && Randomness.of(cluster.seed(), "reads").chance(0.5);
-        cluster.checks().add(oracle);
-        cluster.checks().add(new EqualContent());
+        cluster.invariants().add(oracle);
+        cluster.invariants().add(new EqualContent());
     }
 
     @Override
     public void start() {
         running = true;
         for (int i = 0; i < load.clients(); i++) {
-            new Client(nextProcess++).thinkFirst();
+            new Client(nextProcess++).scheduleNextRequest();
         }
     }
 
@@ -105,8 +106,8 @@ public final class MapClients implements Workload<MapMachine.Result> {
 
     @Override
     public int pending() {
-        forgotten.removeIf(call -> call.answered || !call.isOfThisLife());
-        return pending + forgotten.size() + questions.pending();
+        timedOut.removeIf(call -> call.hasResponse || !call.isSameProcessRunning());
+        return pending + timedOut.size() + queries.pendingCount();
     }
 
     /**
@@ -117,55 +118,55 @@ public final class MapClients implements Workload<MapMachine.Result> {
      * acknowledged.
      */
     public List<Operation<KvModel.Input, KvModel.Output>> operations() {
-        List<Applied> inLogOrder = new ArrayList<>();
-        List<Placed> placed = new ArrayList<>();
+        List<AppliedCall> inLogOrder = new ArrayList<>();
+        List<OrderedOperation> placed = new ArrayList<>();
         for (Call call : calls) {
             ClientOracle.Effect effect = oracle.effectOf(call.serial);
             if (effect != null) {
-                inLogOrder.add(new Applied(call, effect));
+                inLogOrder.add(new AppliedCall(call, effect));
             } else if (call.output != null) {
-                placed.add(new Placed(
-                        oracle.writtenAt(call.output.value()), true, call.operation(call.output, call.endedAt)));
+                placed.add(new OrderedOperation(
+                        oracle.writeIndexOf(call.output.value()), true, call.operation(call.output, call.endedAt)));
             }
         }
         inLogOrder.sort((a, b) -> Long.compare(b.effect.index(), a.effect.index()));
-        long nextAnswer = Long.MAX_VALUE;
-        for (Applied applied : inLogOrder) {
+        long nextResponseTime = Long.MAX_VALUE;
+        for (AppliedCall applied : inLogOrder) {
             Call call = applied.call;
             ClientOracle.Effect effect = applied.effect;
             if (call.output != null) {
-                nextAnswer = Math.min(nextAnswer, call.endedAt);
+                nextResponseTime = Math.min(nextResponseTime, call.endedAt);
             }
-            KvModel.Output output = effect.done() ? KvModel.Output.DONE : KvModel.Output.NOT_DONE;
-            long end = call.output != null ? call.endedAt : Math.max(call.invokedAt, nextAnswer);
-            placed.add(new Placed(effect.written(), !effect.done(), call.operation(output, end)));
+            KvModel.Output output = effect.succeeded() ? KvModel.Output.DONE : KvModel.Output.NOT_DONE;
+            long end = call.output != null ? call.endedAt : Math.max(call.invokedAt, nextResponseTime);
+            placed.add(new OrderedOperation(effect.written(), !effect.succeeded(), call.operation(output, end)));
         }
         placed.sort(null);
-        return placed.stream().map(Placed::operation).toList();
+        return placed.stream().map(OrderedOperation::operation).toList();
     }
 
-    private record Applied(Call call, ClientOracle.Effect effect) {}
+    private record AppliedCall(Call call, ClientOracle.Effect effect) {}
 
     /**
      * An operation with its sort key: the log index of the write that it made or observed, and whether it only observed
      * it.
      */
-    private record Placed(long index, boolean saw, Operation<KvModel.Input, KvModel.Output> operation)
-            implements Comparable<Placed> {
+    private record OrderedOperation(long index, boolean isReadOnly, Operation<KvModel.Input, KvModel.Output> operation)
+            implements Comparable<OrderedOperation> {
         @Override
-        public int compareTo(Placed other) {
+        public int compareTo(OrderedOperation other) {
             if (index != other.index) {
                 return Long.compare(index, other.index);
             }
-            return saw != other.saw
-                    ? Boolean.compare(saw, other.saw)
+            return isReadOnly != other.isReadOnly
+                    ? Boolean.compare(isReadOnly, other.isReadOnly)
                     : Long.compare(operation.invokedAt(), other.operation.invokedAt());
         }
     }
 
     @Override
     public String summary() {
-        return acknowledged + " acknowledged, " + refused + " rejected, " + unknown + " unknown";
+        return acknowledged + " acknowledged, " + rejected + " rejected, " + unknown + " unknown";
     }
 
     @Override
@@ -190,8 +191,8 @@ public final class MapClients implements Workload<MapMachine.Result> {
     }
 
     @Override
-    public boolean alike(StateMachine<MapMachine.Result> one, StateMachine<MapMachine.Result> other) {
-        return one instanceof MapMachine first
+    public boolean alike(StateMachine<MapMachine.Result> left, StateMachine<MapMachine.Result> other) {
+        return left instanceof MapMachine first
                 && other instanceof MapMachine second
                 && first.digest() == second.digest();
     }
@@ -199,8 +200,8 @@ public final class MapClients implements Workload<MapMachine.Result> {
     @Override
     public void checkAtEnd() {
         Verdict verdict = new LinearizabilityChecker<>(new KvModel()).checkInOrder(operations());
-        if (verdict instanceof Verdict.NotLinearizable wrong) {
-            throw new AssertionError("H1 linearizable: " + wrong.explanation());
+        if (verdict instanceof Verdict.NotLinearizable violation) {
+            throw new AssertionError("H1 linearizable: " + violation.explanation());
         }
         if (verdict instanceof Verdict.Unknown undecided) {
             throw new AssertionError("H0 history undecided: " + undecided.reason());
@@ -224,47 +225,48 @@ public final class MapClients implements Workload<MapMachine.Result> {
         }
 
         /** Returns the highest log index that this client has seen for a key. Its later reads must not be older. */
-        long session(long key) {
+        long highestSeenIndex(long key) {
             return seen.getOrDefault(key, 0L);
         }
 
-        void saw(long key, long index) {
+        void recordSeenIndex(long key, long index) {
             session = Math.max(session, index);
             seen.merge(key, index, Math::max);
         }
 
-        void thinkFirst() {
-            cluster.scheduler().after(random.exponential((double) load.meanThinkTime()), LABEL, this::next);
+        void scheduleNextRequest() {
+            cluster.scheduler()
+                    .scheduleAfter(random.exponential((double) load.meanThinkTime()), LABEL, this::sendNextRequest);
         }
 
-        private void next() {
+        private void sendNextRequest() {
             if (!running) {
                 return;
             }
             List<SimMember<MapMachine.Result>> up = new ArrayList<>();
             cluster.members().values().stream().filter(SimMember::isUp).forEach(up::add);
             if (up.isEmpty()) {
-                thinkFirst();
+                scheduleNextRequest();
                 return;
             }
             SimMember<MapMachine.Result> member = random.pick(up);
             KvModel.Input input = nextInput();
-            boolean mayBeOld = input.kind() == KvModel.Kind.GET && random.chance(OLD_READS);
-            if (input.kind() == KvModel.Kind.GET && !mayBeOld) {
-                member = formerLeader(up).orElse(member);
+            boolean allowsStale = input.kind() == KvModel.Kind.GET && random.chance(STALE_READ_FRACTION);
+            if (input.kind() == KvModel.Kind.GET && !allowsStale) {
+                member = findStaleLeader(up).orElse(member);
             }
-            questions.mayAsk(member);
-            call(member, input, mayBeOld);
+            queries.maybeSendQuery(member);
+            call(member, input, allowsStale);
         }
 
         /**
          * Returns a deposed leader that still considers itself the leader, if any. It is the member most likely to
          * serve a stale read.
          */
-        private Optional<SimMember<MapMachine.Result>> formerLeader(List<SimMember<MapMachine.Result>> up) {
+        private Optional<SimMember<MapMachine.Result>> findStaleLeader(List<SimMember<MapMachine.Result>> up) {
             SimMember<MapMachine.Result> latest = cluster.leader().orElse(null);
             return up.stream()
-                    .filter(member -> member != latest && member.leads())
+                    .filter(member -> member != latest && member.isLeader())
                     .findFirst();
         }
 
@@ -284,15 +286,15 @@ public final class MapClients implements Workload<MapMachine.Result> {
             call(member, input, false);
         }
 
-        private void call(SimMember<MapMachine.Result> member, KvModel.Input input, boolean mayBeOld) {
+        private void call(SimMember<MapMachine.Result> member, KvModel.Input input, boolean allowsStale) {
             RaftGroup<MapMachine.Result> group = member.group();
             if (group == null) {
-                thinkFirst();
+                scheduleNextRequest();
                 return;
             }
-            Call call = new Call(this, member, input, mayBeOld);
+            Call call = new Call(this, member, input, allowsStale);
             cluster.trace().add(member.id(), "receives request:", call);
-            call.begin(group);
+            call.send(group);
         }
     }
 
@@ -300,7 +302,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
     private final class Call {
         private final Client client;
         private final SimMember<MapMachine.Result> member;
-        private final int life;
+        private final int processRun;
         private final KvModel.Input input;
         private final long serial = nextSerial++;
         private final long floor;
@@ -309,126 +311,126 @@ public final class MapClients implements Workload<MapMachine.Result> {
         private KvModel.@Nullable Output output;
         private long endedAt;
         private boolean ended;
-        private boolean answered;
-        private final boolean mayBeOld;
+        private boolean hasResponse;
+        private final boolean allowsStale;
 
-        Call(Client client, SimMember<MapMachine.Result> member, KvModel.Input input, boolean mayBeOld) {
+        Call(Client client, SimMember<MapMachine.Result> member, KvModel.Input input, boolean allowsStale) {
             this.client = client;
-            this.mayBeOld = mayBeOld;
+            this.allowsStale = allowsStale;
             this.member = member;
-            this.life = member.life();
+            this.processRun = member.processRun();
             this.input = input;
-            this.floor = oracle.floor(input.key());
+            this.floor = oracle.minReadIndex(input.key());
             this.process = client.process;
             this.invokedAt = now();
-            if (!mayBeOld) {
+            if (!allowsStale) {
                 calls.add(this);
             }
             pending++;
         }
 
-        boolean isOfThisLife() {
-            return member.life() == life && member.isUp();
+        boolean isSameProcessRunning() {
+            return member.processRun() == processRun && member.isUp();
         }
 
-        void begin(RaftGroup<MapMachine.Result> group) {
-            cluster.scheduler().after(load.patience(), LABEL, this::giveUp);
-            CompletionStage<MapMachine.Result> answer;
+        void send(RaftGroup<MapMachine.Result> group) {
+            cluster.scheduler().scheduleAfter(load.patience(), LABEL, this::onTimeout);
+            CompletionStage<MapMachine.Result> response;
             if (input.kind() == KvModel.Kind.GET && member.machine() instanceof MapMachine machine) {
                 Consistency consistency =
-                        mayBeOld ? Consistency.bounded(MAX_STALENESS, client.session) : Consistency.LINEARIZABLE;
+                        allowsStale ? Consistency.bounded(MAX_STALENESS, client.session) : Consistency.LINEARIZABLE;
                 Supplier<MapMachine.Result> read = () -> machine.get(input.key());
-                answer = leavesReadsToTheGroup
+                response = usesGroupRead
                         ? group.read(consistency, read)
-                        : barrier(group, consistency).thenApply(index -> read.get());
+                        : readBarrier(group, consistency).thenApply(index -> read.get());
             } else {
                 int padding = load.maxPadding() == 0 ? 0 : (int) random.below(load.maxPadding());
-                answer = group.propose(new MapCommand(serial, input).encode(padding));
+                response = group.propose(new MapCommand(serial, input).encode(padding));
             }
-            BiConsumer<MapMachine.@Nullable Result, @Nullable Throwable> end = this::end;
-            answer.whenComplete(end);
+            BiConsumer<MapMachine.@Nullable Result, @Nullable Throwable> end = this::onResponse;
+            response.whenComplete(end);
         }
 
         /** Starts a read barrier. Half of the requests use the variant that completes on the client's executor. */
-        private CompletionStage<Long> barrier(RaftGroup<?> group, Consistency consistency) {
+        private CompletionStage<Long> readBarrier(RaftGroup<?> group, Consistency consistency) {
             return serial % 2 == 0
                     ? group.readBarrier(consistency)
-                    : group.readBarrier(consistency, task -> cluster.scheduler().after(0, LABEL, task));
+                    : group.readBarrier(consistency, task -> cluster.scheduler().scheduleAfter(0, LABEL, task));
         }
 
-        private void end(MapMachine.@Nullable Result result, @Nullable Throwable failure) {
-            answered = true;
-            if (ended || !isOfThisLife()) {
+        private void onResponse(MapMachine.@Nullable Result result, @Nullable Throwable failure) {
+            hasResponse = true;
+            if (ended || !isSameProcessRunning()) {
                 return; // Ignore a response after the timeout, or from a process that has crashed.
             }
             if (result != null) {
-                succeeded(result);
+                onSuccess(result);
             } else {
-                failed(failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
+                onFailure(failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
             }
         }
 
-        private void succeeded(MapMachine.Result result) {
+        private void onSuccess(MapMachine.Result result) {
             if (input.kind() == KvModel.Kind.GET) {
-                long atLeast = mayBeOld ? client.session(input.key()) : floor;
-                checked(() -> oracle.observed(input.key(), result, atLeast, member.id()));
+                long atLeast = allowsStale ? client.highestSeenIndex(input.key()) : floor;
+                runCheck(() -> oracle.checkRead(input.key(), result, atLeast, member.id()));
                 client.lastSeen = result.value();
             } else {
-                checked(() -> oracle.acknowledged(serial, input, result));
+                runCheck(() -> oracle.checkWrite(serial, input, result));
             }
             boolean changedNothing = input.kind() == KvModel.Kind.CAS && result.value() == 0;
-            client.saw(input.key(), changedNothing ? 0 : result.index());
-            close();
+            client.recordSeenIndex(input.key(), changedNothing ? 0 : result.index());
+            markCompleted();
             acknowledged++;
             output = new KvModel.Output(result.value());
             endedAt = now();
-            if (hasty && haste.chance(CALLS_AT_ONCE)) {
-                client.next();
+            if (sendsFromCallbacks && reentrantRandom.chance(REENTRANT_CALL_FRACTION)) {
+                client.sendNextRequest();
             } else {
-                client.thinkFirst();
+                client.scheduleNextRequest();
             }
         }
 
-        private void checked(Runnable check) {
+        private void runCheck(Runnable check) {
             try {
                 check.run();
             } catch (AssertionError violation) {
-                cluster.failed(violation);
+                cluster.reportFailure(violation);
             }
         }
 
-        private void failed(@Nullable Throwable failure) {
+        private void onFailure(@Nullable Throwable failure) {
             if (!(failure instanceof RaftException known)) {
-                cluster.failed(
+                cluster.reportFailure(
                         new AssertionError("a request failed with an exception other than RaftException", failure));
                 return;
             }
-            close();
+            markCompleted();
             cluster.trace().add(member.id(), "rejects " + this + ":", known);
             if (known.effect() == RaftException.Effect.NONE) {
-                refused++;
-                checked(() -> oracle.refused(serial));
-                client.thinkFirst();
+                rejected++;
+                runCheck(() -> oracle.recordRejection(serial));
+                client.scheduleNextRequest();
             } else {
-                goOnAsAnother();
+                continueWithNewProcessId();
             }
         }
 
         /** Handles the client's timeout, after the member has crashed or failed to respond. */
-        private void giveUp() {
+        private void onTimeout() {
             if (!ended) {
-                close();
-                if (isOfThisLife()) {
-                    forgotten.add(this); // The member must still complete the request eventually.
+                markCompleted();
+                if (isSameProcessRunning()) {
+                    timedOut.add(this); // The member must still complete the request eventually.
                 }
-                goOnAsAnother();
+                continueWithNewProcessId();
             }
         }
 
-        private void goOnAsAnother() {
+        private void continueWithNewProcessId() {
             unknown++;
             client.process = nextProcess++;
-            client.thinkFirst();
+            client.scheduleNextRequest();
         }
 
         Operation<KvModel.Input, KvModel.Output> operation(KvModel.Output known, long end) {
@@ -440,7 +442,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
             return "p" + process + " #" + serial + " " + input;
         }
 
-        private void close() {
+        private void markCompleted() {
             ended = true;
             pending--;
         }

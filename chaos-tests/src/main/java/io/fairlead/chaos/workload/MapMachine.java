@@ -31,7 +31,7 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
 
     private static final Cell ABSENT = new Cell(0, 0);
 
-    private final int ballast;
+    private final int padding;
     private final TreeMap<Long, Cell> cells = new TreeMap<>();
     private long appliedIndex;
     private long digest;
@@ -45,8 +45,8 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
      * Creates an empty map whose snapshots are padded with the given number of bytes, so that they are sent in several
      * chunks.
      */
-    MapMachine(int ballast) {
-        this.ballast = ballast;
+    MapMachine(int padding) {
+        this.padding = padding;
     }
 
     @Override
@@ -88,7 +88,7 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
     @Override
     public Snapshot snapshot() {
         TreeMap<Long, Cell> frozen = new TreeMap<>(cells);
-        byte[] frozenBallast = ballast();
+        byte[] frozenPadding = generatePadding();
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
@@ -99,7 +99,7 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
                     data.writeLong(entry.getValue().value);
                     data.writeLong(entry.getValue().index);
                 }
-                data.write(frozenBallast);
+                data.write(frozenPadding);
                 data.flush();
             }
         };
@@ -109,10 +109,10 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
      * Generates the snapshot padding. Each byte depends on its offset and on the map's content, so mixed-up chunks are
      * detected.
      */
-    private byte[] ballast() {
-        byte[] bytes = new byte[ballast];
+    private byte[] generatePadding() {
+        byte[] bytes = new byte[padding];
         long last = digest;
-        for (int i = 0; i < ballast; i++) {
+        for (int i = 0; i < padding; i++) {
             last = last * 31 + i;
             bytes[i] = (byte) (last >> 32);
         }
@@ -130,7 +130,7 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
             cells.put(key, cell);
             digest ^= hash(key, cell);
         }
-        if (!Arrays.equals(data.readNBytes(ballast), ballast())) {
+        if (!Arrays.equals(data.readNBytes(padding), generatePadding())) {
             throw new IOException("the snapshot of entry " + lastIncludedIndex + " is not what was written");
         }
         appliedIndex = lastIncludedIndex;

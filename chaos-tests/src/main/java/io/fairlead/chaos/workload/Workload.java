@@ -5,7 +5,7 @@ import io.fairlead.raft.spi.StateMachine;
 
 /**
  * The clients of a simulated cluster, and the checks of their results. Violations during the run are reported to
- * {@link io.fairlead.chaos.cluster.SimCluster#failed}.
+ * {@link io.fairlead.chaos.cluster.SimCluster#reportFailure}.
  *
  * <p><b>Threads:</b> one.
  *
@@ -36,7 +36,7 @@ public interface Workload<R> {
     void readEverywhere();
 
     /** Returns whether two members' state machines have the same state. */
-    boolean alike(StateMachine<R> one, StateMachine<R> other);
+    boolean alike(StateMachine<R> first, StateMachine<R> other);
 
     /**
      * Checks the clients' results at the end of the run.

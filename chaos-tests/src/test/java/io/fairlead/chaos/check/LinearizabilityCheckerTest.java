@@ -18,141 +18,141 @@ class LinearizabilityCheckerTest {
     private final List<Operation<Input, Output>> history = new ArrayList<>();
 
     @Nested
-    class A_history_is_linearizable {
+    class LinearizableHistories {
         @Test
-        void when_it_is_empty() {
-            assertLegal();
+        void empty_history_is_linearizable() {
+            assertLinearizable();
         }
 
         @Test
-        void when_a_read_sees_the_write_before_it() {
+        void read_of_the_preceding_write_is_linearizable() {
             put(1, 7, 0, 1);
             get(2, 7, 2, 3);
 
-            assertLegal();
+            assertLinearizable();
         }
 
         @Test
-        void when_a_read_overlaps_a_write_and_sees_either_value() {
+        void read_concurrent_with_a_write_may_return_either_value() {
             put(1, 7, 0, 10);
             get(2, 0, 1, 3);
             get(2, 7, 4, 5);
 
-            assertLegal();
+            assertLinearizable();
         }
 
         @Test
-        void when_a_write_without_answer_takes_effect_late() {
-            unknownPut(1, 7, 0);
+        void write_with_unknown_outcome_may_take_effect_late() {
+            putWithUnknownOutcome(1, 7, 0);
             get(2, 0, 5, 6);
             get(2, 7, 7, 8);
 
-            assertLegal();
+            assertLinearizable();
         }
 
         @Test
-        void when_a_write_without_answer_never_takes_effect() {
-            unknownPut(1, 7, 0);
+        void write_with_unknown_outcome_may_never_take_effect() {
+            putWithUnknownOutcome(1, 7, 0);
             get(2, 0, 5, 6);
             get(2, 0, 7, 8);
 
-            assertLegal();
+            assertLinearizable();
         }
 
         @Test
-        void when_two_calls_touch_at_one_instant() {
+        void operations_that_share_one_instant_count_as_concurrent() {
             put(1, 7, 0, 5);
             get(2, 0, 5, 6);
 
-            assertLegal();
+            assertLinearizable();
         }
 
         @Test
-        void when_two_same_writes_without_answer_each_take_effect() {
-            unknownPut(1, 7, 0);
-            unknownPut(2, 7, 0);
+        void two_identical_writes_with_unknown_outcome_may_both_take_effect() {
+            putWithUnknownOutcome(1, 7, 0);
+            putWithUnknownOutcome(2, 7, 0);
             get(3, 7, 1, 2);
             put(3, 8, 3, 4);
             get(3, 7, 5, 6);
 
-            assertLegal();
+            assertLinearizable();
         }
 
         @Test
-        void when_a_failed_compare_and_set_tells_the_truth() {
+        void failed_compare_and_set_with_wrong_expected_value_is_linearizable() {
             put(1, 7, 0, 1);
             cas(2, 8, 9, false, 2, 3);
             cas(2, 7, 9, true, 4, 5);
             get(1, 9, 6, 7);
 
-            assertLegal();
+            assertLinearizable();
         }
     }
 
     @Nested
-    class A_history_is_not_linearizable {
+    class NonLinearizableHistories {
         @Test
-        void when_a_read_is_stale() {
+        void stale_read_is_not_linearizable() {
             put(1, 7, 0, 1);
             get(2, 0, 2, 3);
 
-            assertIllegal();
+            assertNotLinearizable();
         }
 
         @Test
-        void when_a_value_comes_from_nowhere() {
+        void read_of_a_never_written_value_is_not_linearizable() {
             get(2, 99, 2, 3);
 
-            assertIllegal();
+            assertNotLinearizable();
         }
 
         @Test
-        void when_time_runs_backwards_between_two_readers() {
+        void read_older_than_an_earlier_read_is_not_linearizable() {
             put(1, 7, 0, 100);
             get(2, 7, 1, 2);
             get(3, 0, 3, 4);
 
-            assertIllegal();
+            assertNotLinearizable();
         }
 
         @Test
-        void when_a_write_without_answer_comes_and_goes() {
-            unknownPut(1, 7, 0);
+        void observed_write_that_disappears_again_is_not_linearizable() {
+            putWithUnknownOutcome(1, 7, 0);
             get(2, 0, 1, 2);
             get(2, 7, 3, 4);
             get(2, 0, 5, 6);
 
-            assertIllegal();
+            assertNotLinearizable();
         }
 
         @Test
-        void when_a_write_without_answer_takes_effect_before_it_began() {
+        void read_of_a_write_before_its_invocation_is_not_linearizable() {
             get(2, 7, 1, 2);
-            unknownPut(1, 7, 5);
+            putWithUnknownOutcome(1, 7, 5);
 
-            assertIllegal();
+            assertNotLinearizable();
         }
 
         @Test
-        void when_two_compare_and_sets_both_win() {
+        void success_of_two_conflicting_compare_and_sets_is_not_linearizable() {
             put(1, 1, 0, 1);
             cas(2, 1, 2, true, 2, 9);
             cas(3, 1, 3, true, 2, 9);
 
-            assertIllegal();
+            assertNotLinearizable();
         }
 
         @Test
-        void when_an_acknowledged_write_is_lost() {
+        void lost_acknowledged_write_is_not_linearizable() {
             put(1, 1, 0, 1);
             put(1, 2, 2, 3);
             get(1, 1, 4, 5);
 
-            assertIllegal();
+            assertNotLinearizable();
         }
 
         @Test
-        void and_the_verdict_shows_what_cannot_come_next() {
+        void verdict_names_the_operation_that_breaks_linearizability() {
             put(1, 7, 0, 1);
             get(2, 0, 2, 3);
 
@@ -164,7 +164,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void a_search_that_is_given_up_is_no_pass() {
+    void search_that_exceeds_its_step_limit_returns_unknown() {
         for (int i = 1; i <= 30; i++) {
             put(i, i, 0, 1000);
         }
@@ -176,7 +176,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void what_costs_too_much_to_search_is_proven_by_an_order() {
+    void valid_suggested_order_is_accepted_without_a_search() {
         for (int i = 1; i <= 60; i++) {
             put(i, i, 0, 1000);
         }
@@ -189,13 +189,13 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void agrees_with_brute_force_on_small_histories() {
+    void checker_agrees_with_brute_force_on_small_histories() {
         int illegal = 0;
         for (long seed = 0; seed < 20_000; seed++) {
             history.clear();
             randomHistory(Randomness.of(seed, "history"));
 
-            boolean expected = explainable(new ArrayList<>(history), 0L);
+            boolean expected = isLinearizableByBruteForce(new ArrayList<>(history), 0L);
             illegal += expected ? 0 : 1;
 
             assertThat(checker.check(history).isLinearizable())
@@ -209,11 +209,11 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void accepts_what_an_object_did_and_refuses_it_with_one_read_made_stale() {
+    void valid_history_is_accepted_and_rejected_after_corrupting_one_read() {
         for (long seed = 0; seed < 200; seed++) {
             history.clear();
             Randomness random = Randomness.of(seed, "object");
-            int stale = recordRun(random, 400);
+            int stale = generateValidHistory(random, 400);
 
             assertThat(checker.check(history).isLinearizable())
                     .as("seed %d", seed)
@@ -237,7 +237,7 @@ class LinearizabilityCheckerTest {
     }
 
     /** Generates a linearizable history of overlapping operations on a map. Returns the index of its last read. */
-    private int recordRun(Randomness random, int calls) {
+    private int generateValidHistory(Randomness random, int calls) {
         long[] values = new long[3];
         long time = 0;
         int read = -1;
@@ -274,7 +274,7 @@ class LinearizabilityCheckerTest {
             long to = from + random.below(6);
             switch (random.between(0, 4)) {
                 case 0 -> put(i, random.between(1, 3), from, to);
-                case 1 -> unknownPut(i, random.between(1, 3), from);
+                case 1 -> putWithUnknownOutcome(i, random.between(1, 3), from);
                 case 2 -> cas(i, random.below(3), random.between(1, 3), random.chance(0.5), from, to);
                 default -> get(i, random.below(4), from, to);
             }
@@ -282,7 +282,7 @@ class LinearizabilityCheckerTest {
     }
 
     /** Checks linearizability by trying every order of the operations. */
-    private static boolean explainable(List<Operation<Input, Output>> left, long state) {
+    private static boolean isLinearizableByBruteForce(List<Operation<Input, Output>> left, long state) {
         boolean someOk = false;
         for (Operation<Input, Output> operation : left) {
             someOk |= operation.outcome() == Outcome.OK;
@@ -299,7 +299,7 @@ class LinearizabilityCheckerTest {
             if (mayBeFirst && after != null) {
                 List<Operation<Input, Output>> rest = new ArrayList<>(left);
                 rest.remove(first);
-                if (explainable(rest, after)) {
+                if (isLinearizableByBruteForce(rest, after)) {
                     return true;
                 }
             }
@@ -311,7 +311,7 @@ class LinearizabilityCheckerTest {
         history.add(new Operation<>(process, Input.put(0, value), Output.DONE, Outcome.OK, from, to));
     }
 
-    private void unknownPut(long process, long value, long from) {
+    private void putWithUnknownOutcome(long process, long value, long from) {
         history.add(new Operation<>(process, Input.put(0, value), null, Outcome.UNKNOWN, from, Long.MAX_VALUE));
     }
 
@@ -324,11 +324,11 @@ class LinearizabilityCheckerTest {
         history.add(new Operation<>(process, Input.get(0), new Output(seen), Outcome.OK, from, to));
     }
 
-    private void assertLegal() {
+    private void assertLinearizable() {
         assertThat(checker.check(history)).isInstanceOf(Verdict.Linearizable.class);
     }
 
-    private void assertIllegal() {
+    private void assertNotLinearizable() {
         assertThat(checker.check(history)).isInstanceOf(Verdict.NotLinearizable.class);
     }
 }

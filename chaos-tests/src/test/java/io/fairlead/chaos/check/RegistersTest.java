@@ -21,35 +21,36 @@ class RegistersTest {
     private static final KvModel MODEL = new KvModel();
 
     /** The parameters of a generated history of one register. */
-    private record Load(int clients, int calls, double unanswered, double compareAndSet, double damage) {}
+    private record Load(
+            int clients, int calls, double unknownFraction, double compareAndSet, double corruptionProbability) {}
 
     @Test
-    void small_registers_are_judged_as_by_a_plain_search() {
-        Tally tally = compare(30_000, new Load(3, 9, 0.2, 0.4, 0.5));
+    void fast_check_agrees_with_full_search_on_short_histories() {
+        Counts counts = compareWithFullSearch(30_000, new Load(3, 9, 0.2, 0.4, 0.5));
 
-        assertThat(tally.illegal).isBetween(3_000, 27_000);
-        assertThat(tally.searched).isLessThan(300);
+        assertThat(counts.illegal).isBetween(3_000, 27_000);
+        assertThat(counts.searched).isLessThan(300);
     }
 
     @Test
-    void busy_registers_are_judged_as_by_a_plain_search() {
-        Tally tally = compare(3_000, new Load(5, 40, 0.1, 0.3, 0.5));
+    void fast_check_agrees_with_full_search_on_highly_concurrent_histories() {
+        Counts counts = compareWithFullSearch(3_000, new Load(5, 40, 0.1, 0.3, 0.5));
 
-        assertThat(tally.illegal).isBetween(300, 2_700);
-        assertThat(tally.searched).isLessThan(300);
+        assertThat(counts.illegal).isBetween(300, 2_700);
+        assertThat(counts.searched).isLessThan(300);
     }
 
     @Test
-    void registers_whose_values_come_again_are_judged_as_by_a_plain_search() {
+    void fast_check_agrees_with_full_search_when_values_repeat() {
         int illegal = 0;
         for (long seed = 0; seed < 20_000; seed++) {
             Randomness random = Randomness.of(seed, "again");
             List<Operation<Input, Output>> history = new ArrayList<>();
-            for (Operation<Input, Output> call : run(random, new Load(4, 12, 0.3, 0.4, 1))) {
-                history.add(withFewValues(call));
+            for (Operation<Input, Output> call : generateHistory(random, new Load(4, 12, 0.3, 0.4, 1))) {
+                history.add(withValuesModulo4(call));
             }
             Result expected = new PartitionSearch<>(
-                            RandomHistories.plain(MODEL), answeredOrWriting(history), input -> input)
+                            RandomHistories.withoutOptimizations(MODEL), withoutUnknownReads(history), input -> input)
                     .run(MAX_STEPS);
 
             assertThat(new LinearizabilityChecker<>(MODEL).check(history).isLinearizable())
@@ -61,7 +62,7 @@ class RegistersTest {
     }
 
     /** Reduces an operation's values modulo 4, so that values repeat within a history. */
-    private static Operation<Input, Output> withFewValues(Operation<Input, Output> call) {
+    private static Operation<Input, Output> withValuesModulo4(Operation<Input, Output> call) {
         Input input = call.input();
         Output output = call.output();
         boolean read = input.kind() == KvModel.Kind.GET;
@@ -74,20 +75,22 @@ class RegistersTest {
                 call.returnedAt());
     }
 
-    private static List<Operation<Input, Output>> answeredOrWriting(List<Operation<Input, Output>> history) {
+    private static List<Operation<Input, Output>> withoutUnknownReads(List<Operation<Input, Output>> history) {
         List<Operation<Input, Output>> left = new ArrayList<>(history);
         left.removeIf(call -> call.outcome() == Outcome.UNKNOWN && MODEL.isRead(call.input()));
         return left;
     }
 
     @Test
-    void registers_without_compare_and_set_need_no_search() {
-        assertThat(compare(10_000, new Load(4, 15, 0.3, 0, 0.5)).searched).isZero();
+    void history_without_compare_and_set_is_checked_without_a_search() {
+        assertThat(compareWithFullSearch(10_000, new Load(4, 15, 0.3, 0, 0.5)).searched)
+                .isZero();
     }
 
     @Test
-    void a_hundred_thousand_calls_with_many_lost_answers_need_no_search() {
-        List<Operation<Input, Output>> history = run(Randomness.of(1, "long"), new Load(50, 100_000, 0.2, 0, 0));
+    void long_history_with_many_unknown_outcomes_is_checked_without_a_search() {
+        List<Operation<Input, Output>> history =
+                generateHistory(Randomness.of(1, "long"), new Load(50, 100_000, 0.2, 0, 0));
 
         Verdict verdict = new LinearizabilityChecker<>(MODEL, 1).check(history);
 
@@ -95,7 +98,7 @@ class RegistersTest {
     }
 
     @Test
-    void writes_that_nobody_noticed_do_not_keep_a_search_busy() {
+    void unobserved_writes_do_not_exhaust_the_search_budget() {
         List<Operation<Input, Output>> history = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             history.add(new Operation<>(i, Input.put(0, 100 + i), null, Outcome.UNKNOWN, i, Long.MAX_VALUE));
@@ -110,7 +113,7 @@ class RegistersTest {
     }
 
     @Test
-    void an_unnoticed_write_explains_a_compare_and_set_that_found_something_else() {
+    void unobserved_write_can_justify_a_failed_compare_and_set() {
         List<Operation<Input, Output>> history = new ArrayList<>();
         history.add(new Operation<>(1, Input.put(0, 1), Output.DONE, Outcome.OK, 0, 1));
         history.add(new Operation<>(2, Input.put(0, 2), null, Outcome.UNKNOWN, 0, Long.MAX_VALUE));
@@ -120,44 +123,46 @@ class RegistersTest {
                 .isTrue();
     }
 
-    private static final class Tally {
+    private static final class Counts {
         private int illegal;
         private int searched;
     }
 
-    private static Tally compare(int seeds, Load load) {
-        Tally tally = new Tally();
+    private static Counts compareWithFullSearch(int seeds, Load load) {
+        Counts counts = new Counts();
         for (long seed = 0; seed < seeds; seed++) {
-            List<Operation<Input, Output>> history = answeredOrWriting(run(Randomness.of(seed, "register"), load));
-            PartitionCheck<Long, Input, Output> check = new PartitionCheck<>(MODEL, history);
+            List<Operation<Input, Output>> history =
+                    withoutUnknownReads(generateHistory(Randomness.of(seed, "register"), load));
+            PartitionChecker<Long, Input, Output> check = new PartitionChecker<>(MODEL, history);
 
-            Result expected =
-                    new PartitionSearch<>(RandomHistories.plain(MODEL), history, input -> input).run(MAX_STEPS);
+            Result expected = new PartitionSearch<>(
+                            RandomHistories.withoutOptimizations(MODEL), history, input -> input)
+                    .run(MAX_STEPS);
 
             assertThat(check.run(MAX_STEPS)).as(() -> "calls: " + history).isEqualTo(expected);
-            tally.illegal += expected == Result.ILLEGAL ? 1 : 0;
-            tally.searched += check.steps() > 0 ? 1 : 0;
+            counts.illegal += expected == Result.ILLEGAL ? 1 : 0;
+            counts.searched += check.steps() > 0 ? 1 : 0;
         }
-        return tally;
+        return counts;
     }
 
-    private static List<Operation<Input, Output>> run(Randomness random, Load load) {
+    private static List<Operation<Input, Output>> generateHistory(Randomness random, Load load) {
         AtomicLong written = new AtomicLong();
         List<Operation<Input, Output>> history = RandomHistories.of(
                 random,
                 load.clients(),
                 load.calls(),
-                load.unanswered(),
+                load.unknownFraction(),
                 0L,
-                state -> draw(random, load, state, written),
-                RegistersTest::effect);
-        if (random.chance(load.damage())) {
-            RandomHistories.damage(random, history, call -> other(random, call, written.get()));
+                state -> randomInput(random, load, state, written),
+                RegistersTest::applyInput);
+        if (random.chance(load.corruptionProbability())) {
+            RandomHistories.corruptOneResult(random, history, call -> corruptedOutput(random, call, written.get()));
         }
         return history;
     }
 
-    private static Input draw(Randomness random, Load load, long state, AtomicLong written) {
+    private static Input randomInput(Randomness random, Load load, long state, AtomicLong written) {
         if (random.chance(load.compareAndSet())) {
             long expected = random.chance(0.5) ? state : Math.max(0, written.get() - random.below(3));
             return Input.cas(0, expected, written.incrementAndGet());
@@ -165,16 +170,16 @@ class RegistersTest {
         return random.chance(0.5) ? Input.put(0, written.incrementAndGet()) : Input.get(0);
     }
 
-    private static Effect<Long, Output> effect(Long state, Input input) {
-        Output answer = switch (input.kind()) {
+    private static Effect<Long, Output> applyInput(Long state, Input input) {
+        Output response = switch (input.kind()) {
             case GET -> new Output(state);
             case PUT -> Output.DONE;
             case CAS -> state == input.expected() ? Output.DONE : Output.NOT_DONE;
         };
-        return new Effect<>(Objects.requireNonNull(MODEL.step(state, input, null)), answer);
+        return new Effect<>(Objects.requireNonNull(MODEL.step(state, input, null)), response);
     }
 
-    private static @Nullable Output other(Randomness random, Operation<Input, Output> call, long written) {
+    private static @Nullable Output corruptedOutput(Randomness random, Operation<Input, Output> call, long written) {
         long seen = Objects.requireNonNull(call.output()).value();
         return switch (call.input().kind()) {
             case GET -> new Output(Math.max(0, Math.min(written, seen + random.between(-2, 2))));

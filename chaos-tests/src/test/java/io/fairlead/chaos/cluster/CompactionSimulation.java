@@ -52,11 +52,11 @@ public final class CompactionSimulation {
                 .build();
         cluster = new SimCluster<>(seed, config, 3, 1, 0.0001, this::openCounter);
         script = new ScriptedCluster(cluster, member -> requireNonNull(counters.get(member)).count);
-        cluster.checks().onEverySnapshot((member, snapshot) -> {
+        cluster.invariants().addSnapshotObserver((member, snapshot) -> {
             if (member.id() == crashesAtSnapshot) {
                 crashesAtSnapshot = 0;
                 cluster.scheduler()
-                        .after(
+                        .scheduleAfter(
                                 random.logUniform(1, MILLIS),
                                 member.id(),
                                 () -> cluster.member(member.id()).crash("it has a new snapshot"));
@@ -74,7 +74,7 @@ public final class CompactionSimulation {
             changeMembershipAndCompact(round % 2 == 0);
             replaceLongLogBySnapshot();
         }
-        script.awaitEqualMembers();
+        script.awaitConvergence();
     }
 
     private void changeMembershipAndCompact(boolean withLearner) {
@@ -82,18 +82,18 @@ public final class CompactionSimulation {
                 LongStream.rangeClosed(1, 3).mapToObj(SimCluster::memberOf).toList();
         List<Member> learners = withLearner ? List.of(SimCluster.memberOf(4)) : List.of();
         var unused = groupOf(script.awaitLeader()).changeMembership(new Membership(voters, learners), -1);
-        script.pass(100 * MILLIS);
+        script.advanceTime(100 * MILLIS);
 
         DiskFaults victim = cluster.member(random.between(1, 3)).diskFaults();
         for (int written = 0; written < (persistent ? DURABLE_CHECK + 100 : 300); written += 100) {
-            victim.crashAtName = written == 0 ? 0 : random.unit() * 0.3;
+            victim.crashAtDirectoryChange = written == 0 ? 0 : random.unit() * 0.3;
             write(script.awaitLeader(), 100);
         }
-        victim.heal();
+        victim.clearFaults();
     }
 
     private void replaceLongLogBySnapshot() {
-        script.awaitEqualMembers();
+        script.awaitConvergence();
         SimMember<Long> old = script.awaitLeader();
         script.setIsolated(old, true);
         write(old, random.between(300, 700));
@@ -103,11 +103,11 @@ public final class CompactionSimulation {
             write(next, random.between(50, 100));
         }
         var unused = groupOf(script.awaitLeader()).takeSnapshot();
-        script.pass(500 * MILLIS);
+        script.advanceTime(500 * MILLIS);
 
         crashesAtSnapshot = old.id();
         script.setIsolated(old, false);
-        script.pass(500 * MILLIS);
+        script.advanceTime(500 * MILLIS);
     }
 
     private void write(SimMember<Long> member, int count) {
@@ -115,7 +115,7 @@ public final class CompactionSimulation {
         for (int i = 0; group != null && i < count; i++) {
             var unused = group.propose(ByteBuffer.allocate(Long.BYTES));
         }
-        script.pass(30 * MILLIS);
+        script.advanceTime(30 * MILLIS);
     }
 
     private Counter openCounter(long member) {

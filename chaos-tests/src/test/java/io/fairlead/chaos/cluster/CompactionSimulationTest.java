@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 class CompactionSimulationTest {
     @Test
     void all_invariants_hold_when_members_crash_during_compaction_and_snapshot_installation() {
-        LongStream.range(0, Long.getLong("compaction.seeds", 10)).forEach(CompactionSimulationTest::passes);
+        LongStream.range(0, Long.getLong("compaction.seeds", 10)).forEach(CompactionSimulationTest::assertSeedPasses);
     }
 
-    private static void passes(long seed) {
+    private static void assertSeedPasses(long seed) {
         assertThatCode(() -> CompactionSimulation.run(seed)).as("seed %d", seed).doesNotThrowAnyException();
     }
 }

@@ -8,7 +8,7 @@ import io.fairlead.raft.core.RaftServer;
  * Checks that no member starts in repair mode, in runs that inject no data loss. A repair would otherwise hide a bug
  * that loses synced data in a crash.
  */
-final class NoRepairMode extends Invariant implements Invariant.SeesStarts {
+final class NoRepairMode extends Invariant implements Invariant.StartObserver {
     NoRepairMode() {
         super("I24", "a crash alone needs no repair");
     }
@@ -16,8 +16,8 @@ final class NoRepairMode extends Invariant implements Invariant.SeesStarts {
     @Override
     public void onStarted(MemberView member) {
         RaftServer server = member.server();
-        if (server != null && server.standing().hasLost()) {
-            throw violation("member " + member.id() + " starts as " + server.standing());
+        if (server != null && server.repairState().hasLost()) {
+            throw violation("member " + member.id() + " starts as " + server.repairState());
         }
     }
 }

@@ -36,17 +36,17 @@ import java.util.stream.LongStream;
  */
 public final class RareSequenceSimulation {
     private static final List<Consumer<RareSequenceSimulation>> SEQUENCES = List.of(
-            RareSequenceSimulation::votesArriveInALaterTerm,
-            RareSequenceSimulation::acknowledgmentsArriveInALaterTerm,
-            RareSequenceSimulation::theHalvesOfAJointConfigurationAreSeparated,
-            RareSequenceSimulation::aLearnerLosesItsLeader,
-            RareSequenceSimulation::theOnlyVoterRestarts,
-            RareSequenceSimulation::entriesAreReplacedDuringTheirSync,
-            RareSequenceSimulation::aSnapshotIsOfferedForEntriesThatAreThere,
-            RareSequenceSimulation::aMemberWithPendingProposalsNeedsASnapshot,
-            RareSequenceSimulation::membersCrashDuringLargeWrites,
-            RareSequenceSimulation::allSegmentsWithTheHardStateAreCompacted,
-            RareSequenceSimulation::aForwardedProposalArrivesAgainAfterARestart);
+            RareSequenceSimulation::deliverVotesInLaterTerm,
+            RareSequenceSimulation::deliverAcknowledgmentsInLaterTerm,
+            RareSequenceSimulation::partitionJointConfiguration,
+            RareSequenceSimulation::isolateLearner,
+            RareSequenceSimulation::restartOnlyVoter,
+            RareSequenceSimulation::replaceEntriesDuringSync,
+            RareSequenceSimulation::offerRedundantSnapshot,
+            RareSequenceSimulation::installSnapshotWithPendingProposals,
+            RareSequenceSimulation::crashDuringLargeWrites,
+            RareSequenceSimulation::compactHardStateSegments,
+            RareSequenceSimulation::redeliverProposalAfterRestart);
 
     static final int COUNT = SEQUENCES.size();
 
@@ -57,7 +57,7 @@ public final class RareSequenceSimulation {
     private final SimCluster<Long> cluster;
     private final SimNetwork network;
     private final ScriptedCluster script;
-    private final Map<Long, OnceMachine> machines = new HashMap<>();
+    private final Map<Long, DuplicateDetectingMachine> machines = new HashMap<>();
     private final List<RaftMessage> withheld = new ArrayList<>();
     private final SimMember<Long> leader;
     private final SimMember<Long> follower;
@@ -78,11 +78,11 @@ public final class RareSequenceSimulation {
         cluster = new SimCluster<>(seed, config, 3, 3, 0.0001, this::openMachine);
         network = cluster.network();
         script = new ScriptedCluster(
-                cluster, id -> requireNonNull(machines.get(id)).applied());
-        cluster.checks().add(new NoRepairMode());
+                cluster, id -> requireNonNull(machines.get(id)).appliedCommands());
+        cluster.invariants().add(new NoRepairMode());
         write(script.awaitLeader(), random.between(1, 5), 100);
-        script.pass(600 * MILLIS); // The leadership may move to a member with a higher priority.
-        script.awaitEqualMembers();
+        script.advanceTime(600 * MILLIS); // The leadership may move to a member with a higher priority.
+        script.awaitConvergence();
         leader = script.awaitLeader();
         follower = cluster.member(leader.id() % 3 + 1);
         third = cluster.member(follower.id() % 3 + 1);
@@ -92,27 +92,27 @@ public final class RareSequenceSimulation {
     public static void run(long seed) {
         RareSequenceSimulation simulation = new RareSequenceSimulation(seed);
         SEQUENCES.get(Math.floorMod(seed, COUNT)).accept(simulation);
-        simulation.heal();
+        simulation.clearFaults();
         simulation.write(simulation.script.awaitLeader(), 2, 100);
-        simulation.script.pass(500 * MILLIS);
-        simulation.script.awaitEqualMembers();
+        simulation.script.advanceTime(500 * MILLIS);
+        simulation.script.awaitConvergence();
     }
 
-    private void votesArriveInALaterTerm() {
+    private void deliverVotesInLaterTerm() {
         long term = serverOf(leader).term() + 1;
         network.intercept(message -> message instanceof RequestVote request
                 ? request.term() > term
                 : message instanceof RequestVoteReply && withheld.add(message));
         leader.crash("an election is needed");
         for (int step = 0; step < 150; step++) {
-            script.pass(10 * MILLIS);
+            script.advanceTime(10 * MILLIS);
             withheld.stream()
                     .filter(vote -> serverOf(cluster.member(vote.to())).term() > term)
                     .forEach(this::deliver);
         }
     }
 
-    private void acknowledgmentsArriveInALaterTerm() {
+    private void deliverAcknowledgmentsInLaterTerm() {
         long term = serverOf(leader).term();
         network.intercept(message -> message instanceof AppendEntries request
                 ? request.to() == follower.id() && request.term() > term
@@ -121,10 +121,10 @@ public final class RareSequenceSimulation {
         transferLeadershipTo(third);
         transferLeadershipTo(leader);
         withheld.forEach(this::deliver);
-        script.pass(100 * MILLIS);
+        script.advanceTime(100 * MILLIS);
     }
 
-    private void theHalvesOfAJointConfigurationAreSeparated() {
+    private void partitionJointConfiguration() {
         // All members get the joint configuration, but it is never committed.
         network.intercept(message -> {
             RaftServer sender = serverOf(cluster.member(message.from()));
@@ -132,32 +132,32 @@ public final class RareSequenceSimulation {
             return sender.configuration().isJoint() && (crosses || message instanceof AppendEntriesReply);
         });
         changeMembership(members(4, 6), List.of());
-        script.pass(1000 * MILLIS);
+        script.advanceTime(1000 * MILLIS);
     }
 
-    private void aLearnerLosesItsLeader() {
+    private void isolateLearner() {
         changeMembership(members(1, 3), members(4, 4));
         network.intercept(message -> message.to() == 4);
-        script.pass(700 * MILLIS);
+        script.advanceTime(700 * MILLIS);
     }
 
-    private void theOnlyVoterRestarts() {
+    private void restartOnlyVoter() {
         changeMembership(members(follower.id(), follower.id()), List.of());
         follower.crash("it must elect itself");
         follower.diskFaults().meanExtraLatency = 20 * MILLIS;
-        script.pass(500 * MILLIS);
+        script.advanceTime(500 * MILLIS);
     }
 
     /** The log writer sends acknowledgments before it reports the sync, so the next leader's entries arrive in between. */
-    private void entriesAreReplacedDuringTheirSync() {
+    private void replaceEntriesDuringSync() {
         long term = serverOf(leader).term();
         long syncTime = cluster.scheduler().now() + 1000 * MILLIS;
-        leader.diskFaults().stickUntil(syncTime);
-        follower.diskFaults().stickUntil(syncTime);
+        leader.diskFaults().stallUntil(syncTime);
+        follower.diskFaults().stallUntil(syncTime);
         network.intercept(message -> message.to() == third.id());
         write(leader, 1, 100);
         leader.crash("only the follower must have the entry");
-        leader.diskFaults().heal();
+        leader.diskFaults().clearFaults();
         network.intercept(message -> {
             if (message instanceof AppendEntries && message.to() == follower.id()) {
                 withheld.add(message);
@@ -166,15 +166,15 @@ public final class RareSequenceSimulation {
             }
             return message.from() == follower.id() || message.to() == follower.id();
         });
-        script.pass(1100 * MILLIS);
+        script.advanceTime(1100 * MILLIS);
     }
 
-    private void aSnapshotIsOfferedForEntriesThatAreThere() {
+    private void offerRedundantSnapshot() {
         network.intercept(message -> message.from() == follower.id());
         write(leader, random.between(3, 6), LARGE);
         takeSnapshots();
-        network.reset(leader.id(), follower.id());
-        script.pass(50 * MILLIS);
+        network.resetConnection(leader.id(), follower.id());
+        script.advanceTime(50 * MILLIS);
         Map<Long, Boolean> isNeeded = new HashMap<>();
         network.intercept(message -> {
             if (message instanceof InstallSnapshot offer) {
@@ -182,29 +182,30 @@ public final class RareSequenceSimulation {
                 isNeeded.putIfAbsent(offer.snapshot().id(), serverOf(follower).termAt(last.index()) != last.term());
             } else if (message instanceof FetchSnapshotChunk fetch
                     && !isNeeded.getOrDefault(fetch.snapshotId(), true)) {
-                cluster.failed(new AssertionError("I25 a snapshot is fetched only for missing entries"));
+                cluster.reportFailure(new AssertionError("I25 a snapshot is fetched only for missing entries"));
             }
             return false;
         });
-        script.pass(200 * MILLIS);
+        script.advanceTime(200 * MILLIS);
     }
 
-    private void aMemberWithPendingProposalsNeedsASnapshot() {
+    private void installSnapshotWithPendingProposals() {
         network.intercept(message -> message.to() == follower.id());
         write(follower, 2, 100);
         transferLeadershipTo(third);
         write(script.awaitLeader(), random.between(3, 6), LARGE);
         takeSnapshots();
         if (random.chance(0.5)) {
-            cluster.checks().onEverySnapshot((member, snapshot) -> {
-                if (member == follower && follower.life() == 1) {
+            cluster.invariants().addSnapshotObserver((member, snapshot) -> {
+                if (member == follower && follower.processRun() == 1) {
                     cluster.scheduler()
-                            .after(random.logUniform(1, MILLIS), member.id(), () -> follower.crash("at a snapshot"));
+                            .scheduleAfter(
+                                    random.logUniform(1, MILLIS), member.id(), () -> follower.crash("at a snapshot"));
                 }
             });
         }
         network.intercept(message -> message instanceof SnapshotChunk chunk && random.chance(0.5) && corrupt(chunk));
-        script.pass(500 * MILLIS);
+        script.advanceTime(500 * MILLIS);
     }
 
     private boolean corrupt(SnapshotChunk chunk) {
@@ -216,11 +217,11 @@ public final class RareSequenceSimulation {
         data[random.between(0, data.length - 1)] ^= 1;
         SnapshotChunk corrupt = new SnapshotChunk(
                 chunk.from(), chunk.to(), chunk.snapshotId(), chunk.offset(), ByteBuffer.wrap(data), chunk.crc32c());
-        cluster.scheduler().after(MILLIS, chunk.to(), () -> deliver(corrupt));
+        cluster.scheduler().scheduleAfter(MILLIS, chunk.to(), () -> deliver(corrupt));
         return true;
     }
 
-    private void membersCrashDuringLargeWrites() {
+    private void crashDuringLargeWrites() {
         for (int round = 0; round < 12; round++) {
             DiskFaults victim = cluster.member(random.between(1, 3)).diskFaults();
             SimMember<Long> current = script.awaitLeader();
@@ -228,11 +229,12 @@ public final class RareSequenceSimulation {
             victim.crashAtOperation = random.unit() * 0.2;
             for (int i = 0; i < 6; i++) {
                 int bytes = random.between(600, 1_500);
-                cluster.scheduler().after(random.below(8 * MILLIS), current.id(), () -> propose(current, bytes));
+                cluster.scheduler()
+                        .scheduleAfter(random.below(8 * MILLIS), current.id(), () -> propose(current, bytes));
             }
-            script.pass(20 * MILLIS);
-            victim.heal();
-            script.pass(50 * MILLIS);
+            script.advanceTime(20 * MILLIS);
+            victim.clearFaults();
+            script.advanceTime(50 * MILLIS);
         }
     }
 
@@ -240,16 +242,16 @@ public final class RareSequenceSimulation {
      * Compacts every segment that contains the hard state. Withholding acknowledgments freezes the commit index, so the
      * hard state is not written to newer segments.
      */
-    private void allSegmentsWithTheHardStateAreCompacted() {
+    private void compactHardStateSegments() {
         network.intercept(message -> message instanceof AppendEntriesReply);
         write(leader, random.between(3, 5), LARGE);
-        heal();
-        script.pass(100 * MILLIS);
+        clearFaults();
+        script.advanceTime(100 * MILLIS);
         takeSnapshots();
         cluster.members().values().forEach(member -> member.crash("a power loss"));
     }
 
-    private void aForwardedProposalArrivesAgainAfterARestart() {
+    private void redeliverProposalAfterRestart() {
         network.intercept(message -> {
             if (message instanceof ForwardProposals && withheld.isEmpty()) {
                 withheld.add(message);
@@ -258,14 +260,14 @@ public final class RareSequenceSimulation {
         });
         write(follower, 1, 100);
         leader.crash("it must forget the proposal");
-        script.pass(10 * MILLIS);
+        script.advanceTime(10 * MILLIS);
         withheld.forEach(this::deliver);
-        script.pass(100 * MILLIS);
+        script.advanceTime(100 * MILLIS);
     }
 
-    private void heal() {
+    private void clearFaults() {
         network.intercept(message -> false);
-        cluster.members().values().forEach(member -> member.diskFaults().heal());
+        cluster.members().values().forEach(member -> member.diskFaults().clearFaults());
     }
 
     private void deliver(RaftMessage message) {
@@ -274,12 +276,12 @@ public final class RareSequenceSimulation {
 
     private void transferLeadershipTo(SimMember<Long> next) {
         var unused = groupOf(script.awaitLeader()).transferLeadership(next.id());
-        script.pass(30 * MILLIS);
+        script.advanceTime(30 * MILLIS);
     }
 
     private void changeMembership(List<Member> voters, List<Member> learners) {
         var unused = groupOf(leader).changeMembership(new Membership(voters, learners), -1);
-        script.pass(400 * MILLIS);
+        script.advanceTime(400 * MILLIS);
     }
 
     private static List<Member> members(long first, long last) {
@@ -293,14 +295,14 @@ public final class RareSequenceSimulation {
         for (SimMember<Long> member : List.of(leader, follower, third)) {
             var unused = groupOf(member).takeSnapshot();
         }
-        script.pass(400 * MILLIS);
+        script.advanceTime(400 * MILLIS);
     }
 
     /** Proposes commands with pauses between them, so that each is a separate log write. */
     private void write(SimMember<Long> member, int count, int bytes) {
         for (int i = 0; i < count; i++) {
             propose(member, bytes);
-            script.pass(10 * MILLIS);
+            script.advanceTime(10 * MILLIS);
         }
     }
 
@@ -319,8 +321,9 @@ public final class RareSequenceSimulation {
         return requireNonNull(member.server());
     }
 
-    private OnceMachine openMachine(long member) {
-        OnceMachine machine = new OnceMachine(violation -> cluster.failed(violation));
+    private DuplicateDetectingMachine openMachine(long member) {
+        DuplicateDetectingMachine machine =
+                new DuplicateDetectingMachine(violation -> cluster.reportFailure(violation));
         machines.put(member, machine);
         return machine;
     }

@@ -32,16 +32,16 @@ record ScriptedCluster(SimCluster<Long> cluster, LongFunction<Object> states) {
                 "L1 a leader is elected",
                 () -> cluster.leader()
                         .map(SimMember::server)
-                        .filter(RaftServer::isReady)
+                        .filter(RaftServer::isLeaderReady)
                         .isPresent());
         return cluster.leader().orElseThrow();
     }
 
-    void awaitEqualMembers() {
-        await("L3 all members converge", this::allAreEqual);
+    void awaitConvergence() {
+        await("L3 all members converge", this::haveMembersConverged);
     }
 
-    private boolean allAreEqual() {
+    private boolean haveMembersConverged() {
         SimMember<Long> leader = cluster.leader().orElse(null);
         RaftServer leading = leader == null ? null : leader.server();
         return leader != null
@@ -59,12 +59,12 @@ record ScriptedCluster(SimCluster<Long> cluster, LongFunction<Object> states) {
             if (steps == 2_000) {
                 throw new AssertionError(rule + ": " + cluster.status());
             }
-            pass(10 * MILLIS);
+            advanceTime(10 * MILLIS);
         }
     }
 
     /** Restarts the members that have crashed, and lets time pass. */
-    void pass(long nanos) {
+    void advanceTime(long nanos) {
         for (long left = nanos; left > 0; left -= 10 * MILLIS) {
             cluster.startAll();
             if (!cluster.runUntil(cluster.scheduler().now() + 10 * MILLIS)) {

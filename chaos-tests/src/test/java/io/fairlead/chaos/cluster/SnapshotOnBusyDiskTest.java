@@ -44,17 +44,17 @@ class SnapshotOnBusyDiskTest {
     private final List<Long> latencies = new ArrayList<>();
 
     @Test
-    void b132_writes_are_answered_within_a_bound_while_snapshots_keep_the_disks_busy() {
+    void write_latency_is_bounded_while_snapshots_saturate_the_disks() {
         cluster.startAll();
-        pass(2_000 * MILLIS);
+        advanceTime(2_000 * MILLIS);
         SimMember<Long> leader = leader();
         long term = server(leader).term();
-        cluster.members().values().forEach(member -> member.diskQueue().limit(BYTES_PER_SECOND));
+        cluster.members().values().forEach(member -> member.diskQueue().limitBandwidth(BYTES_PER_SECOND));
         for (int i = 0; i < WRITES; i++) {
             write(leader);
-            pass(WRITE_EVERY_NANOS);
+            advanceTime(WRITE_EVERY_NANOS);
         }
-        pass(2_000 * MILLIS);
+        advanceTime(2_000 * MILLIS);
 
         assertThat(cluster.members().values())
                 .allSatisfy(member -> assertThat(member.disk().files())
@@ -69,12 +69,12 @@ class SnapshotOnBusyDiskTest {
 
     private void write(SimMember<Long> leader) {
         RaftGroup<Long> group = Objects.requireNonNull(leader.group());
-        long begun = cluster.scheduler().now();
+        long startedAt = cluster.scheduler().now();
         group.propose(ByteBuffer.allocate(Long.BYTES))
-                .thenRun(() -> latencies.add(cluster.scheduler().now() - begun));
+                .thenRun(() -> latencies.add(cluster.scheduler().now() - startedAt));
     }
 
-    private void pass(long nanos) {
+    private void advanceTime(long nanos) {
         assertThat(cluster.runUntil(cluster.scheduler().now() + nanos))
                 .as(() -> String.valueOf(cluster.failure()))
                 .isTrue();
@@ -82,7 +82,7 @@ class SnapshotOnBusyDiskTest {
 
     private SimMember<Long> leader() {
         return cluster.members().values().stream()
-                .filter(SimMember::leads)
+                .filter(SimMember::isLeader)
                 .findFirst()
                 .orElseThrow();
     }
@@ -93,7 +93,7 @@ class SnapshotOnBusyDiskTest {
 
     /** A counter whose snapshots are padded to a large size. */
     private static final class LargeCounter implements StateMachine<Long> {
-        private static final byte[] BALLAST = new byte[1 << 20];
+        private static final byte[] PADDING = new byte[1 << 20];
 
         private long count;
 
@@ -108,8 +108,8 @@ class SnapshotOnBusyDiskTest {
             return out -> {
                 DataOutputStream data = new DataOutputStream(out);
                 data.writeLong(frozen);
-                for (int written = 0; written < SNAPSHOT_BYTES; written += BALLAST.length) {
-                    data.write(BALLAST);
+                for (int written = 0; written < SNAPSHOT_BYTES; written += PADDING.length) {
+                    data.write(PADDING);
                 }
                 data.flush();
             };

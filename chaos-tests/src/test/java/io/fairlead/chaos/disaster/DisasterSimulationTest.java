@@ -16,7 +16,7 @@ class DisasterSimulationTest {
     private static final long START = Long.getLong("start", 0);
 
     @Test
-    void a_cluster_goes_on_with_what_is_left_of_it_and_nobody_is_let_back() {
+    void cluster_recovers_from_a_survivor_and_rejects_old_members() {
         long recovered = 0;
         long lost = 0;
         long returned = 0;

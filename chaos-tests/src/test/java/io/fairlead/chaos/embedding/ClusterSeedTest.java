@@ -24,49 +24,52 @@ class ClusterSeedTest {
     Path directory;
 
     /** Creates the data directories of the initial members, with the initial state in them. */
-    private static void plant(CounterNodes nodes, long... founders) throws IOException {
+    private static void seedDirectories(CounterNodes nodes, long... initialMembers) throws IOException {
         ClusterSeed seed = new ClusterSeed(
-                CLUSTER, 7, LongStream.of(founders).mapToObj(nodes::member).toList(), 1);
-        for (long id : founders) {
+                CLUSTER,
+                7,
+                LongStream.of(initialMembers).mapToObj(nodes::member).toList(),
+                1);
+        for (long id : initialMembers) {
             seed.plant(nodes.directoryOf(id), id, 100 + id, STATE);
         }
     }
 
     @Test
-    void any_majority_goes_on_from_there() throws Exception {
+    void majority_of_a_seeded_cluster_continues_from_the_initial_state() throws Exception {
         try (CounterNodes nodes = new CounterNodes(directory, 3)) {
-            plant(nodes, 1, 2, 3);
+            seedDirectories(nodes, 1, 2, 3);
 
             nodes.start(CLUSTER, 1, nodes.membership(1, 2, 3));
             nodes.start(CLUSTER, 3, nodes.membership(1, 2, 3));
 
-            assertThat(nodes.add(1, 0, 1)).isEqualTo(42);
-            assertThat(nodes.add(3, 0, 1)).isEqualTo(43);
+            assertThat(nodes.addToCounter(1, 0, 1)).isEqualTo(42);
+            assertThat(nodes.addToCounter(3, 0, 1)).isEqualTo(43);
         }
     }
 
     /** The initial state is not in the log, so a new member must receive it as a snapshot. */
     @Test
-    void whoever_joins_later_learns_it_too() throws Exception {
+    void member_that_joins_later_receives_the_initial_state() throws Exception {
         try (CounterNodes nodes = new CounterNodes(directory, 2)) {
-            plant(nodes, 1);
+            seedDirectories(nodes, 1);
             nodes.start(CLUSTER, 1, nodes.membership(1));
             nodes.start(CLUSTER, 2, Membership.of());
 
             // With a learner, member 1 remains the only voter, so a process pause cannot cost it the leadership.
-            nodes.change(1, 0, new Membership(List.of(nodes.member(1)), List.of(nodes.member(2))));
-            nodes.barrier(2, 0);
+            nodes.changeMembership(1, 0, new Membership(List.of(nodes.member(1)), List.of(nodes.member(2))));
+            nodes.awaitReadBarrier(2, 0);
 
-            assertThat(nodes.add(2, 0, 1)).isEqualTo(42);
+            assertThat(nodes.addToCounter(2, 0, 1)).isEqualTo(42);
         }
     }
 
     @Test
-    void it_is_not_planted_where_a_member_lives() throws Exception {
+    void seeding_a_directory_with_member_data_is_rejected() throws Exception {
         try (CounterNodes nodes = new CounterNodes(directory, 1)) {
-            plant(nodes, 1);
+            seedDirectories(nodes, 1);
 
-            assertThatThrownBy(() -> plant(nodes, 1))
+            assertThatThrownBy(() -> seedDirectories(nodes, 1))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("already contains a member's data");
         }

@@ -32,10 +32,10 @@ final class CounterNodes implements AutoCloseable {
 
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
-    private final Map<Long, Running> running = new TreeMap<>();
+    private final Map<Long, RunningNode> running = new TreeMap<>();
 
     /** A running node and its Raft groups. Group 1 is at list index 0. */
-    record Running(RaftNode node, List<RaftGroup<Long>> groups) {}
+    record RunningNode(RaftNode node, List<RaftGroup<Long>> groups) {}
 
     /** Chooses ports for members 1 to {@code count}, without starting the members. */
     CounterNodes(Path directory, int count) throws IOException {
@@ -90,7 +90,7 @@ final class CounterNodes implements AutoCloseable {
         for (long group = 1; group <= GROUPS; group++) {
             groups.add(node.openGroup(group, initial, new EmbeddedCounterTest.Counter()));
         }
-        running.put(id, new Running(node, groups));
+        running.put(id, new RunningNode(node, groups));
         node.start();
     }
 
@@ -103,32 +103,32 @@ final class CounterNodes implements AutoCloseable {
     }
 
     /** Adds to a group's counter through the given member, and returns the new value. */
-    long add(long id, int group, int amount) throws Exception {
+    long addToCounter(long id, int group, int amount) throws Exception {
         ByteBuffer command = ByteBuffer.allocate(COMMAND_BYTES).putLong(0, amount);
-        return get(group(id, group).propose(command));
+        return awaitResult(group(id, group).propose(command));
     }
 
     /** Waits for a linearizable read barrier, which shows that the member can reach a quorum. */
-    void barrier(long id, int group) throws Exception {
-        get(group(id, group).readBarrier(Consistency.LINEARIZABLE));
+    void awaitReadBarrier(long id, int group) throws Exception {
+        awaitResult(group(id, group).readBarrier(Consistency.LINEARIZABLE));
     }
 
     /** Waits until the only voter is leader, and then changes the group's membership. */
-    void change(long leader, int group, Membership membership) throws Exception {
-        barrier(leader, group);
-        get(group(leader, group).changeMembership(membership, -1));
+    void changeMembership(long leader, int group, Membership membership) throws Exception {
+        awaitReadBarrier(leader, group);
+        awaitResult(group(leader, group).changeMembership(membership, -1));
     }
 
-    private static <T> T get(CompletionStage<T> stage) throws Exception {
+    private static <T> T awaitResult(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Override
     public void close() {
         CompletableFuture<?>[] closing = running.values().stream()
-                .map(each -> each.node().beginClose(Duration.ZERO))
+                .map(element -> element.node().beginClose(Duration.ZERO))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(closing).join();
-        running.values().forEach(each -> each.node().close());
+        running.values().forEach(element -> element.node().close());
     }
 }

@@ -34,18 +34,18 @@ class DisasterRecoveryTest {
     Path directory;
 
     /** Starts three members, increments both counters to {@link #WRITES}, and stops all members. */
-    private CounterNodes afterTheDisaster() throws Exception {
+    private CounterNodes createStoppedCluster() throws Exception {
         CounterNodes nodes = new CounterNodes(directory, 5);
         for (long id = 1; id <= 3; id++) {
             nodes.start(OLD_CLUSTER, id, nodes.membership(1, 2, 3));
         }
         for (int i = 1; i <= WRITES; i++) {
-            nodes.add(1 + i % 3, i % 2, 1);
-            nodes.add(1 + i % 3, 1 - i % 2, 1);
+            nodes.addToCounter(1 + i % 3, i % 2, 1);
+            nodes.addToCounter(1 + i % 3, 1 - i % 2, 1);
         }
         for (long id = 1; id <= 3; id++) {
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                nodes.barrier(id, group);
+                nodes.awaitReadBarrier(id, group);
             }
         }
         for (long id = 1; id <= 3; id++) {
@@ -68,42 +68,44 @@ class DisasterRecoveryTest {
      * The recovered cluster and the old cluster must stay separate, even though the old members still form a quorum.
      */
     @Test
-    void the_survivor_goes_on_and_old_members_that_return_do_not_disturb_it() throws Exception {
-        try (CounterNodes nodes = afterTheDisaster()) {
+    void recovered_cluster_is_not_disrupted_by_returning_old_members() throws Exception {
+        try (CounterNodes nodes = createStoppedCluster()) {
             long cluster = recover(nodes, 3);
             nodes.start(cluster, 3, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                assertThat(nodes.add(3, group, 1)).isEqualTo(WRITES + 1);
+                assertThat(nodes.addToCounter(3, group, 1)).isEqualTo(WRITES + 1);
                 assertThat(nodes.group(3, group).configuration().voters()).containsExactly(3L);
                 assertThat(nodes.group(3, group).status().standing()).isEqualTo(Standing.WHOLE);
             }
 
             nodes.start(OLD_CLUSTER, 1, nodes.membership(1, 2, 3));
             nodes.start(OLD_CLUSTER, 2, nodes.membership(1, 2, 3));
-            assertThat(nodes.add(1, 0, 1000))
+            assertThat(nodes.addToCounter(1, 0, 1000))
                     .as("the old members still form a cluster")
                     .isEqualTo(WRITES + 1000);
             nodes.start(cluster, 4, Membership.of());
             nodes.start(cluster, 5, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                nodes.change(3, group, nodes.membership(3, 4, 5));
+                nodes.changeMembership(3, group, nodes.membership(3, 4, 5));
             }
             for (int i = 2; i <= 50; i++) {
-                assertThat(nodes.add(3 + i % 3, 0, 1)).isEqualTo(WRITES + i);
-                nodes.add(1 + i % 2, 0, 1000);
+                assertThat(nodes.addToCounter(3 + i % 3, 0, 1)).isEqualTo(WRITES + i);
+                nodes.addToCounter(1 + i % 2, 0, 1000);
             }
             assertThat(nodes.group(3, 0).configuration().voters()).containsExactly(3L, 4L, 5L);
             assertThat(nodes.group(1, 0).configuration().voters()).containsExactly(1L, 2L, 3L);
 
             nodes.stop(3);
-            nodes.barrier(4, 0);
-            assertThat(nodes.add(5, 0, 1)).as("the new members have all writes").isEqualTo(WRITES + 51);
+            nodes.awaitReadBarrier(4, 0);
+            assertThat(nodes.addToCounter(5, 0, 1))
+                    .as("the new members have all writes")
+                    .isEqualTo(WRITES + 51);
         }
     }
 
     @Test
-    void an_old_member_comes_back_only_with_an_empty_directory() throws Exception {
-        try (CounterNodes nodes = afterTheDisaster()) {
+    void old_member_can_rejoin_only_with_an_empty_directory() throws Exception {
+        try (CounterNodes nodes = createStoppedCluster()) {
             long cluster = recover(nodes, 3);
             nodes.start(cluster, 3, Membership.of());
             assertThatThrownBy(() -> nodes.start(cluster, 2, nodes.membership(1, 2, 3)))
@@ -117,20 +119,20 @@ class DisasterRecoveryTest {
             nodes.start(cluster, 1, Membership.of());
             nodes.start(cluster, 2, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                nodes.change(3, group, nodes.membership(1, 2, 3));
-                assertThat(nodes.add(1, group, 1)).isEqualTo(WRITES + 1);
+                nodes.changeMembership(3, group, nodes.membership(1, 2, 3));
+                assertThat(nodes.addToCounter(1, group, 1)).isEqualTo(WRITES + 1);
             }
             Awaitility.await("both members are repaired")
                     .until(() -> Stream.of(1L, 2L)
                             .allMatch(id -> nodes.group(id, 0).status().standing() == Standing.WHOLE));
             nodes.stop(3);
-            assertThat(nodes.add(2, 0, 1)).isEqualTo(WRITES + 2);
+            assertThat(nodes.addToCounter(2, 0, 1)).isEqualTo(WRITES + 2);
         }
     }
 
     @Test
-    void the_survivor_is_not_started_under_its_old_name() throws Exception {
-        try (CounterNodes nodes = afterTheDisaster()) {
+    void starting_the_survivor_with_the_old_cluster_id_is_rejected() throws Exception {
+        try (CounterNodes nodes = createStoppedCluster()) {
             long cluster = recover(nodes, 3);
             assertThatThrownBy(() -> nodes.start(OLD_CLUSTER, 3, nodes.membership(1, 2, 3)))
                     .isInstanceOf(UncheckedIOException.class)
@@ -141,14 +143,14 @@ class DisasterRecoveryTest {
     }
 
     @Test
-    void a_second_disaster_is_recovered_like_the_first() throws Exception {
-        try (CounterNodes nodes = afterTheDisaster()) {
+    void recovered_cluster_can_be_recovered_again() throws Exception {
+        try (CounterNodes nodes = createStoppedCluster()) {
             long first = recover(nodes, 3);
             nodes.start(first, 3, Membership.of());
             nodes.start(first, 4, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                nodes.change(3, group, nodes.membership(3, 4));
-                nodes.add(4, group, 1);
+                nodes.changeMembership(3, group, nodes.membership(3, 4));
+                nodes.addToCounter(4, group, 1);
             }
             nodes.stop(4);
             nodes.stop(3);
@@ -158,18 +160,18 @@ class DisasterRecoveryTest {
                 second = recovery.forceNewCluster(plan, () -> 99);
             }
             nodes.start(second, 4, Membership.of());
-            assertThat(nodes.add(4, 0, 1)).isEqualTo(WRITES + 2);
-            assertThat(nodes.add(4, 1, 1)).isEqualTo(WRITES + 2);
+            assertThat(nodes.addToCounter(4, 0, 1)).isEqualTo(WRITES + 2);
+            assertThat(nodes.addToCounter(4, 1, 1)).isEqualTo(WRITES + 2);
         }
     }
 
     @Test
-    void the_worse_of_two_survivors_is_refused_and_nothing_is_changed() throws Exception {
-        try (CounterNodes nodes = afterTheDisaster()) {
+    void recovery_from_the_less_up_to_date_survivor_is_rejected_without_changes() throws Exception {
+        try (CounterNodes nodes = createStoppedCluster()) {
             for (long id = 1; id <= 2; id++) {
                 nodes.start(OLD_CLUSTER, id, nodes.membership(1, 2, 3));
             }
-            nodes.add(1, 0, 1);
+            nodes.addToCounter(1, 0, 1);
             nodes.stop(1);
             nodes.stop(2);
             Survivor better = Survivor.parse(Survivor.in(nodes.directoryOf(2)).format());

@@ -41,7 +41,7 @@ class EmbeddedCounterTest {
     @TempDir
     Path directory;
 
-    private final List<WitnessDisk> disks = new ArrayList<>();
+    private final List<SyncTrackingDisk> disks = new ArrayList<>();
     private final List<RaftNode> nodes = new ArrayList<>();
     private final List<RaftGroup<Long>> groups = new ArrayList<>();
 
@@ -74,7 +74,7 @@ class EmbeddedCounterTest {
         }
         Membership membership = new Membership(members, List.of());
         for (Member member : members) {
-            WitnessDisk disk = new WitnessDisk(new NioDisk(directory.resolve("n" + member.id())));
+            SyncTrackingDisk disk = new SyncTrackingDisk(new NioDisk(directory.resolve("n" + member.id())));
             RaftNode node = RaftNode.builder()
                     .clusterId(7)
                     .memberId(member.id())
@@ -112,19 +112,19 @@ class EmbeddedCounterTest {
     }
 
     private static ByteBuffer command(int number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(0, WitnessDisk.MARK | number);
+        return ByteBuffer.allocate(Long.BYTES).putLong(0, SyncTrackingDisk.MARK | number);
     }
 
-    private long add(int member, int number) throws Exception {
+    private long addToCounter(int member, int number) throws Exception {
         return groups.get(member).propose(command(number)).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test
     void no_write_is_acknowledged_before_a_majority_has_synced_it() throws Exception {
         for (int i = 1; i <= 300; i++) {
-            add(i % MEMBERS, i);
+            addToCounter(i % MEMBERS, i);
 
-            long value = WitnessDisk.MARK | i;
+            long value = SyncTrackingDisk.MARK | i;
             assertThat(disks.stream().filter(disk -> disk.synced.contains(value)))
                     .as("members that had write %d on disk when it was acknowledged", i)
                     .hasSizeGreaterThanOrEqualTo(MEMBERS / 2 + 1);
@@ -132,18 +132,18 @@ class EmbeddedCounterTest {
     }
 
     @Test
-    void counting_goes_on_when_the_leader_is_gone() throws Exception {
+    void writes_and_reads_continue_after_the_leader_stops() throws Exception {
         long expected = 0;
         for (int i = 1; i <= 20; i++) {
             expected += i;
-            assertThat(add(i % MEMBERS, i)).isEqualTo(expected);
+            assertThat(addToCounter(i % MEMBERS, i)).isEqualTo(expected);
         }
         long leaderId = Awaitility.await().until(() -> groups.get(0).status().leader(), id -> id != 0);
         int leader = (int) leaderId - 1;
         nodes.get(leader).close();
 
         int survivor = (leader + 1) % MEMBERS;
-        assertThat(add(survivor, 1000)).isEqualTo(expected + 1000);
+        assertThat(addToCounter(survivor, 1000)).isEqualTo(expected + 1000);
         assertThat(groups.get((leader + 2) % MEMBERS)
                         .readBarrier(Consistency.LINEARIZABLE)
                         .toCompletableFuture()
@@ -152,11 +152,11 @@ class EmbeddedCounterTest {
     }
 
     @Test
-    void members_ask_their_leader_beside_the_log() throws Exception {
-        add(0, 1);
+    void ask_leader_returns_the_response_of_the_leader_on_every_member() throws Exception {
+        addToCounter(0, 1);
         for (RaftGroup<Long> group : groups) {
-            group.answerAsLeader(question -> group.readBarrier(Consistency.LINEARIZABLE)
-                    .thenApply(index -> ByteBuffer.allocate(Long.BYTES).putLong(0, question.getLong() + 1)));
+            group.answerAsLeader(request -> group.readBarrier(Consistency.LINEARIZABLE)
+                    .thenApply(index -> ByteBuffer.allocate(Long.BYTES).putLong(0, request.getLong() + 1)));
         }
         ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES);
         for (int i = 0; i < 300; i++) {

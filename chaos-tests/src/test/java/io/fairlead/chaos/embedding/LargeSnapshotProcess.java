@@ -23,7 +23,7 @@ import org.awaitility.Awaitility;
  * second needs a snapshot to join. Prints the second member's block count after the restore, and again after a restart.
  */
 final class LargeSnapshotProcess {
-    private static final Duration PATIENCE = Duration.ofSeconds(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(100);
     private static final int COMMANDS = 64;
 
     /** Commands are large enough that the log has several segments, and compaction deletes the first. */
@@ -36,15 +36,16 @@ final class LargeSnapshotProcess {
     private LargeSnapshotProcess(Path directory, boolean onDisk) throws IOException {
         this.directory = directory;
         this.onDisk = onDisk;
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket two = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             members = List.of(
-                    Member.of(1, "127.0.0.1:" + one.getLocalPort()), Member.of(2, "127.0.0.1:" + two.getLocalPort()));
+                    Member.of(1, "127.0.0.1:" + first.getLocalPort()),
+                    Member.of(2, "127.0.0.1:" + second.getLocalPort()));
         }
     }
 
     /** A running node with its Raft group and state machine. */
-    private record Running(RaftNode node, RaftGroup<Long> group, LargeState state) implements AutoCloseable {
+    private record RunningNode(RaftNode node, RaftGroup<Long> group, LargeState state) implements AutoCloseable {
         @Override
         public void close() {
             node.close();
@@ -57,28 +58,30 @@ final class LargeSnapshotProcess {
     }
 
     private void run(long blocks) throws Exception {
-        try (Running first = start(1, Membership.of(members.get(0)))) {
+        try (RunningNode first = start(1, Membership.of(members.get(0)))) {
             for (int i = 0; i < COMMANDS; i++) {
-                get(first.group.propose(ByteBuffer.allocate(COMMAND_BYTES).putLong(0, blocks / COMMANDS)));
+                awaitResult(
+                        first.group.propose(ByteBuffer.allocate(COMMAND_BYTES).putLong(0, blocks / COMMANDS)));
             }
-            get(first.group.takeSnapshot());
-            Awaitility.await().atMost(PATIENCE).until(() -> first.group.status().firstIndex() > 1);
-            try (Running second = start(2, Membership.of())) {
-                get(first.group.changeMembership(new Membership(List.of(members.get(0)), List.of(members.get(1))), -1));
-                Awaitility.await().atMost(PATIENCE).until(() -> second.state.blocks == blocks);
+            awaitResult(first.group.takeSnapshot());
+            Awaitility.await().atMost(TIMEOUT).until(() -> first.group.status().firstIndex() > 1);
+            try (RunningNode second = start(2, Membership.of())) {
+                awaitResult(first.group.changeMembership(
+                        new Membership(List.of(members.get(0)), List.of(members.get(1))), -1));
+                Awaitility.await().atMost(TIMEOUT).until(() -> second.state.blocks == blocks);
                 System.out.println("restored " + second.state.blocks);
                 Awaitility.await()
-                        .atMost(PATIENCE)
+                        .atMost(TIMEOUT)
                         .until(() -> second.group.status().firstIndex() > 1);
             }
-            try (Running again = start(2, Membership.of())) {
-                Awaitility.await().atMost(PATIENCE).until(() -> again.state.blocks == blocks);
+            try (RunningNode again = start(2, Membership.of())) {
+                Awaitility.await().atMost(TIMEOUT).until(() -> again.state.blocks == blocks);
                 System.out.println("restarted " + again.state.blocks);
             }
         }
     }
 
-    private Running start(long id, Membership initial) throws IOException {
+    private RunningNode start(long id, Membership initial) throws IOException {
         Path home = directory.resolve("n" + id);
         String address = members.get((int) id - 1).address();
         RaftNode node = RaftNode.builder()
@@ -90,7 +93,7 @@ final class LargeSnapshotProcess {
                         .build()))
                 .config(RaftConfig.builder()
                         .electionTimeout(Duration.ofSeconds(1))
-                        .requestTimeout(PATIENCE)
+                        .requestTimeout(TIMEOUT)
                         .logCacheBytes(1 << 20)
                         .segmentBytes(64 << 10)
                         .retainedEntries(5)
@@ -101,10 +104,10 @@ final class LargeSnapshotProcess {
         LargeState state = onDisk ? new LargeState.OnDisk(home.resolve("state")) : new LargeState.Streaming();
         RaftGroup<Long> group = node.openGroup(1, initial, state);
         node.start();
-        return new Running(node, group, state);
+        return new RunningNode(node, group, state);
     }
 
-    private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    private static <T> T awaitResult(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -22,7 +22,7 @@ class LargeSnapshotTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"streaming", "on-disk"})
-    void b131_a_snapshot_larger_than_the_heap_is_taken_sent_and_restored(String kind) throws Exception {
+    void snapshot_larger_than_the_heap_is_taken_sent_and_restored(String kind) throws Exception {
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

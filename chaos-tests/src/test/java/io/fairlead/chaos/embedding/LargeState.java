@@ -26,7 +26,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
     volatile long blocks;
 
     /** Fills a buffer with the expected content of the block with the given number. */
-    static void fill(ByteBuffer block, long number) {
+    static void fillBlock(ByteBuffer block, long number) {
         block.clear();
         for (long i = 0; block.hasRemaining(); i++) {
             block.putLong(number * 0x9E3779B97F4A7C15L + i);
@@ -35,12 +35,12 @@ abstract sealed class LargeState implements StateMachine<Long> {
     }
 
     /** Verifies all blocks in a stream, and returns their number. */
-    static long verify(InputStream in) throws IOException {
+    static long verifyBlocks(InputStream in) throws IOException {
         ByteBuffer expected = ByteBuffer.allocate(BLOCK_BYTES);
         byte[] found = new byte[BLOCK_BYTES];
         long number = 0;
         for (int length; (length = in.readNBytes(found, 0, BLOCK_BYTES)) > 0; number++) {
-            fill(expected, number);
+            fillBlock(expected, number);
             if (length < BLOCK_BYTES || !expected.equals(ByteBuffer.wrap(found))) {
                 throw new IOException("block " + number + " is corrupt");
             }
@@ -63,7 +63,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
             return out -> {
                 ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
                 for (long number = 0; number < frozen; number++) {
-                    fill(block, number);
+                    fillBlock(block, number);
                     out.write(block.array());
                 }
             };
@@ -71,7 +71,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
 
         @Override
         public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
-            blocks = verify(snapshot);
+            blocks = verifyBlocks(snapshot);
         }
     }
 
@@ -80,15 +80,15 @@ abstract sealed class LargeState implements StateMachine<Long> {
      */
     static final class OnDisk extends LargeState {
         private final Path data;
-        private final Path note;
+        private final Path metadata;
         private long durableIndex;
 
         OnDisk(Path directory) throws IOException {
             Files.createDirectories(directory);
             data = directory.resolve("data");
-            note = directory.resolve("note");
-            if (Files.exists(note)) {
-                try (DataInputStream in = new DataInputStream(Files.newInputStream(note))) {
+            metadata = directory.resolve("note");
+            if (Files.exists(metadata)) {
+                try (DataInputStream in = new DataInputStream(Files.newInputStream(metadata))) {
                     blocks = in.readLong();
                     durableIndex = in.readLong();
                 }
@@ -102,7 +102,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
             try (FileChannel file = FileChannel.open(data, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
                 for (long number = from; number < to; number++) {
-                    fill(block, number);
+                    fillBlock(block, number);
                     while (block.hasRemaining()) {
                         file.write(block, number * BLOCK_BYTES + block.position());
                     }
@@ -110,22 +110,22 @@ abstract sealed class LargeState implements StateMachine<Long> {
                 if (to > from) {
                     file.force(false);
                 }
-                keep(to, command.index());
+                writeMetadata(to, command.index());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             return to;
         }
 
-        private void keep(long newBlocks, long index) throws IOException {
-            Path draft = note.resolveSibling("note.new");
+        private void writeMetadata(long newBlocks, long index) throws IOException {
+            Path draft = metadata.resolveSibling("note.new");
             try (OutputStream out = Files.newOutputStream(draft)) {
                 DataOutputStream fields = new DataOutputStream(out);
                 fields.writeLong(newBlocks);
                 fields.writeLong(index);
                 fields.flush();
             }
-            Files.move(draft, note, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(draft, metadata, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             blocks = newBlocks;
             durableIndex = index;
         }
@@ -158,7 +158,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
             Files.copy(snapshot, draft, StandardCopyOption.REPLACE_EXISTING);
             Files.move(draft, data, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             try (InputStream in = Files.newInputStream(data)) {
-                keep(verify(in), lastIncludedIndex);
+                writeMetadata(verifyBlocks(in), lastIncludedIndex);
             }
         }
     }

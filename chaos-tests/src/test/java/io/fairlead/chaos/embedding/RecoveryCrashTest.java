@@ -49,15 +49,15 @@ class RecoveryCrashTest {
     private long operations;
 
     @BeforeEach
-    void makeADirectory() throws Exception {
+    void createSurvivorDirectory() throws Exception {
         try (CounterNodes nodes = new CounterNodes(directory, 3)) {
             for (long id = 1; id <= 3; id++) {
                 nodes.start(OLD_CLUSTER, id, nodes.membership(1, 2, 3));
             }
             for (int i = 0; i < 60; i++) {
-                nodes.add(3, i % 2, 1);
+                nodes.addToCounter(3, i % 2, 1);
             }
-            nodes.barrier(3, 1);
+            nodes.awaitReadBarrier(3, 1);
         }
         Path root = directory.resolve("n3");
         try (Stream<Path> files = Files.walk(root)) {
@@ -73,12 +73,12 @@ class RecoveryCrashTest {
         disk = new SimDisk(Randomness.of(seed, "disk"));
         Disk files = disk.mount((operation, path, bytes) -> {});
         try {
-            for (Map.Entry<String, byte[]> each : image.entrySet()) {
-                String path = each.getKey();
+            for (Map.Entry<String, byte[]> element : image.entrySet()) {
+                String path = element.getKey();
                 String parent = path.contains("/") ? path.substring(0, path.lastIndexOf('/')) : "";
                 files.createDirectories(parent);
                 try (DiskFile file = files.open(path, true)) {
-                    file.write(ByteBuffer.wrap(each.getValue()), 0);
+                    file.write(ByteBuffer.wrap(element.getValue()), 0);
                     file.sync();
                 }
                 files.syncDirectory(parent);
@@ -108,27 +108,27 @@ class RecoveryCrashTest {
         }
     }
 
-    private static boolean endsEarly(Recovering recovering) throws IOException {
+    private static boolean runUntilCrash(RecoveryAction action) throws IOException {
         try {
-            recovering.run();
+            action.run();
             return false;
         } catch (SimulatedCrash e) {
             return true;
         }
     }
 
-    private interface Recovering {
+    private interface RecoveryAction {
         void run() throws IOException;
     }
 
     @Test
-    void a_crash_anywhere_leaves_the_old_state_or_the_new() throws IOException {
+    void crash_at_any_point_of_recovery_leaves_the_old_or_the_new_state() throws IOException {
         restoreDisk(1);
         recover(mount(Long.MAX_VALUE, true));
         long all = operations;
         assertThat(all).isGreaterThan(30);
         disk.crash();
-        isNew();
+        assertRecovered();
         int old = 0;
         for (long n = 1; n <= all; n++) {
             for (int outcome = 0; outcome < OUTCOMES; outcome++) {
@@ -146,16 +146,16 @@ class RecoveryCrashTest {
         for (long again = 1; ; again++) {
             restoreDisk(seed);
             Disk first = mount(n, true);
-            assertThat(endsEarly(() -> recover(first))).isTrue();
+            assertThat(runUntilCrash(() -> recover(first))).isTrue();
             disk.crash();
             Disk second = mount(again, true);
-            boolean crashed = endsEarly(() -> DisasterRecovery.open(second).close());
+            boolean crashed = runUntilCrash(() -> DisasterRecovery.open(second).close());
             disk.crash();
             DisasterRecovery.open(mount(Long.MAX_VALUE, true)).close();
             disk.crash();
             boolean isOld = Survivor.in(mount(Long.MAX_VALUE, true)).equals(before);
             if (!isOld) {
-                isNew();
+                assertRecovered();
             }
             if (!crashed) {
                 return isOld;
@@ -164,7 +164,7 @@ class RecoveryCrashTest {
     }
 
     @Test
-    void an_error_anywhere_leaves_the_old_state_or_the_new() throws IOException {
+    void io_error_at_any_point_of_recovery_leaves_the_old_or_the_new_state() throws IOException {
         restoreDisk(1);
         recover(mount(Long.MAX_VALUE, false));
         long all = operations;
@@ -173,7 +173,7 @@ class RecoveryCrashTest {
             Disk failing = mount(n, false);
             try {
                 recover(failing);
-                isNew(); // Recovery may ignore only errors from the lock or from closing a file.
+                assertRecovered(); // Recovery may ignore only errors from the lock or from closing a file.
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining("failed");
             }
@@ -185,7 +185,7 @@ class RecoveryCrashTest {
                     .as("a power loss preserves the state seen after a process restart")
                     .isEqualTo(isOld);
             if (!isOld) {
-                isNew();
+                assertRecovered();
             }
         }
     }
@@ -193,19 +193,19 @@ class RecoveryCrashTest {
     /**
      * Asserts that every group has its old log plus one configuration entry, which makes the survivor the only voter.
      */
-    private void isNew() throws IOException {
+    private void assertRecovered() throws IOException {
         Survivor now = Survivor.in(mount(Long.MAX_VALUE, true));
         assertThat(now.clusterId()).isEqualTo(NEW_CLUSTER);
-        for (GroupState was : before.groups()) {
-            GroupState is = now.group(was.groupId()).orElseThrow();
-            assertThat(is.last())
-                    .isEqualTo(new EntryId(was.term() + 1, was.last().index() + 1));
-            assertThat(is.configuration().voters()).containsExactly(3L);
-            assertThat(is.configuration().members()).hasSize(1);
-            assertThat(is.configuration().member(3).orElseThrow().address())
-                    .isEqualTo(was.configuration().member(3).orElseThrow().address());
-            assertThat(is.standing()).isEqualTo(Standing.WHOLE);
-            assertThat(is.damage()).isEmpty();
+        for (GroupState oldState : before.groups()) {
+            GroupState newState = now.group(oldState.groupId()).orElseThrow();
+            assertThat(newState.last())
+                    .isEqualTo(new EntryId(oldState.term() + 1, oldState.last().index() + 1));
+            assertThat(newState.configuration().voters()).containsExactly(3L);
+            assertThat(newState.configuration().members()).hasSize(1);
+            assertThat(newState.configuration().member(3).orElseThrow().address())
+                    .isEqualTo(oldState.configuration().member(3).orElseThrow().address());
+            assertThat(newState.standing()).isEqualTo(Standing.WHOLE);
+            assertThat(newState.damage()).isEmpty();
         }
     }
 }

@@ -14,51 +14,51 @@ public final class HistoryInput {
     /** Returns one decoder for each history format. */
     public static List<Decoder> decoders() {
         return List.of(
-                history(HistoryModel.MAP, """
+                historyDecoder(HistoryModel.MAP, """
                         {"type":"invoke","process":0,"f":"cas","key":"x","expected":null,"value":[1]}
                         {"type":"ok","process":0,"done":true}
                         {"type":"invoke","process":1,"time":3,"f":"read","key":"x"}
                         {"type":"info","process":1,"time":4}
                         """),
-                history(HistoryModel.REVISIONS, """
+                historyDecoder(HistoryModel.REVISIONS, """
                         {"type":"invoke","process":0,"f":"put","key":"x","value":1}
                         {"type":"ok","process":0,"revision":2}
                         {"type":"invoke","process":0,"f":"get","key":"x"}
                         {"type":"ok","process":0,"revision":2,"modified":2,"value":1}
                         """),
-                history(HistoryModel.TRANSACTIONS, """
+                historyDecoder(HistoryModel.TRANSACTIONS, """
                         {"type":"invoke","process":0,"value":[["append","x",1],["r","x",null]]}
                         {"type":"ok","process":0,"value":[["append","x",1],["r","x",[1]]]}
                         """),
-                history(HistoryModel.LOCK, """
+                historyDecoder(HistoryModel.LOCK, """
                         {"type":"invoke","process":0,"f":"acquire","owner":"ann"}
                         {"type":"ok","process":0,"fence":7}
                         """),
-                history(HistoryModel.LEASES, """
+                historyDecoder(HistoryModel.LEASES, """
                         {"type":"invoke","process":0,"time":1,"f":"grant","lease":1,"ttl":9,"grace":2}
                         {"type":"ok","process":0,"time":2}
                         {"type":"invoke","process":0,"time":3,"f":"list"}
                         {"type":"ok","process":0,"time":4,"alive":[1]}
                         """),
-                history(HistoryModel.SETS, """
+                historyDecoder(HistoryModel.SETS, """
                         {"type":"invoke","process":0,"f":"add","value":1}
                         {"type":"ok","process":0}
                         {"type":"invoke","process":0,"f":"read"}
                         {"type":"ok","process":0,"value":[1]}
                         """),
-                history(HistoryModel.ACCOUNTS, """
+                historyDecoder(HistoryModel.ACCOUNTS, """
                         {"type":"invoke","process":0,"f":"open","value":{"a":1,"b":2}}
                         {"type":"ok","process":0}
                         {"type":"invoke","process":0,"f":"read"}
                         {"type":"ok","process":0,"value":{"a":2,"b":1}}
                         """),
-                history(HistoryModel.FENCES, """
+                historyDecoder(HistoryModel.FENCES, """
                         {"type":"invoke","process":0,"f":"acquire"}
                         {"type":"ok","process":0,"fence":1}
                         {"type":"invoke","process":0,"f":"write"}
                         {"type":"ok","process":0,"fence":1,"revision":2}
                         """),
-                history(HistoryModel.WATCHES, """
+                historyDecoder(HistoryModel.WATCHES, """
                         {"type":"invoke","process":0,"f":"put","value":1}
                         {"type":"ok","process":0,"revision":2}
                         {"type":"invoke","process":0,"f":"watch","from":1}
@@ -66,12 +66,12 @@ public final class HistoryInput {
                         """));
     }
 
-    private static Decoder history(HistoryModel model, String sample) {
+    private static Decoder historyDecoder(HistoryModel model, String sample) {
         return Decoder.ofText(
                 "history: " + model,
                 IllegalArgumentException.class,
                 input -> {
-                    var unused = model.judge(new BufferedReader(
+                    var unused = model.check(new BufferedReader(
                             new InputStreamReader(new ByteArrayInputStream(input), StandardCharsets.UTF_8)));
                     return null;
                 },

@@ -49,8 +49,9 @@ class HistoryModelTest {
             WATCHES   | wrong | !1 "f":"put","value":1 / .1 "revision":2 / !2 "f":"watch","from":1 / .2 "events":[[3,1]]
             WATCHES   | wrong | !2 "f":"watch","from":1 / .2 "events":[[3,1]]
             """)
-    void a_history_is_judged(HistoryModel model, String expected, String history) throws IOException {
-        Verdict verdict = judge(model, lines(history));
+    void model_accepts_valid_and_rejects_invalid_histories(HistoryModel model, String expected, String history)
+            throws IOException {
+        Verdict verdict = checkHistory(model, expandShorthand(history));
 
         assertThat(verdict instanceof Verdict.Linearizable ? "right" : "wrong").isEqualTo(expected);
     }
@@ -67,12 +68,12 @@ class HistoryModelTest {
             right              | !2@60 "f":"renew","lease":1 / !1@150 "f":"get","lease":1 / .1@155 "alive":true
             was never granted  | !1@50 "f":"list" / .1@60 "alive":[1,2]
             """)
-    void a_lease_of_100_with_20_of_grace_lives_as_long_as_it_must(String expected, String history) throws IOException {
+    void lease_model_enforces_ttl_and_grace_period(String expected, String history) throws IOException {
         String granted = "!1@1 \"f\":\"grant\",\"lease\":1,\"ttl\":100,\"grace\":20 / .1@5 / ";
 
-        Verdict verdict = judge(HistoryModel.LEASES, lines(granted + history));
+        Verdict verdict = checkHistory(HistoryModel.LEASES, expandShorthand(granted + history));
 
-        String found = verdict instanceof Verdict.NotLinearizable wrong ? wrong.explanation() : "right";
+        String found = verdict instanceof Verdict.NotLinearizable violation ? violation.explanation() : "right";
         assertThat(found.lines().findFirst().orElse("")).contains(expected);
     }
 
@@ -85,36 +86,37 @@ class HistoryModelTest {
             line 1: the model "register" does not support "append"   | {"type":"invoke","process":1,"f":"append","value":"a"}
             line 1: process 1 has no pending call   | {"type":"ok","process":1}
             """)
-    void what_is_wrong_with_a_line_is_said(String expected, String line) {
+    void malformed_line_is_rejected_with_reason(String expected, String line) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> judge(HistoryModel.REGISTER, line))
+                .isThrownBy(() -> checkHistory(HistoryModel.REGISTER, line))
                 .withMessageStartingWith(expected);
     }
 
     @Test
-    void the_answer_that_breaks_a_history_is_named_though_others_follow() throws IOException {
+    void first_violating_response_is_reported() throws IOException {
         String history = "!1 \"f\":\"write\",\"value\":5 / .1 / !2 \"f\":\"read\" / .2 \"value\":4"
                 + " / !1 \"f\":\"write\",\"value\":6 / .1 / !2 \"f\":\"read\" / .2 \"value\":3";
 
-        assertThat(judge(HistoryModel.REGISTER, lines(history)))
+        assertThat(checkHistory(HistoryModel.REGISTER, expandShorthand(history)))
                 .isInstanceOfSatisfying(
                         Verdict.NotLinearizable.class,
-                        wrong -> assertThat(wrong.evidence().orElseThrow().breaking())
+                        violation -> assertThat(
+                                        violation.evidence().orElseThrow().breaking())
                                 .hasToString("p2 [3..4] read() -> 4"));
     }
 
-    private static Verdict judge(HistoryModel model, String lines) throws IOException {
-        return model.judge(new BufferedReader(new StringReader(lines))).verdict();
+    private static Verdict checkHistory(HistoryModel model, String lines) throws IOException {
+        return model.check(new BufferedReader(new StringReader(lines))).verdict();
     }
 
-    private static String lines(String shortly) {
+    private static String expandShorthand(String shorthand) {
         StringBuilder lines = new StringBuilder();
-        for (String line : shortly.split(" / ", -1)) {
+        for (String line : shorthand.split(" / ", -1)) {
             String[] parts = line.strip().split(" ", 2);
-            String[] who = parts[0].substring(1).split("@", 2);
+            String[] processAndTime = parts[0].substring(1).split("@", 2);
             String type = line.strip().startsWith("!") ? "invoke" : line.strip().startsWith(".") ? "ok" : "info";
-            lines.append("{\"type\":\"").append(type).append("\",\"process\":").append(who[0]);
-            lines.append(who.length > 1 ? ",\"time\":" + who[1] : "");
+            lines.append("{\"type\":\"").append(type).append("\",\"process\":").append(processAndTime[0]);
+            lines.append(processAndTime.length > 1 ? ",\"time\":" + processAndTime[1] : "");
             lines.append(parts.length > 1 ? "," + parts[1] : "").append("}\n");
         }
         return lines.toString();

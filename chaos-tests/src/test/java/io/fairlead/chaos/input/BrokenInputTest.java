@@ -19,12 +19,12 @@ class BrokenInputTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("decoders")
-    void is_read_or_refused(Decoder decoder) {
+    void mutated_input_is_decoded_or_rejected_cleanly(Decoder decoder) {
         Long only = Long.getLong("seed");
         for (long seed = only == null ? 0 : only; seed < (only == null ? INPUTS : only + 1); seed++) {
-            byte[] input = new Mutations(decoder.samples(), new Random(seed)).next();
+            byte[] input = new InputMutator(decoder.samples(), new Random(seed)).next();
             try {
-                Trial.run(decoder, input);
+                DecoderChecker.run(decoder, input);
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e.getCause());
             }
@@ -34,12 +34,12 @@ class BrokenInputTest {
     /** The samples must be valid. Otherwise their mutations would all be rejected early, and would test little. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("decoders")
-    void is_made_of_whole_input(Decoder decoder) throws Exception {
+    void unmodified_samples_are_decoded_successfully(Decoder decoder) throws Exception {
         for (byte[] sample : decoder.samples()) {
-            byte[] written = decoder.reading().read(sample.clone());
+            byte[] written = decoder.decodeFunction().read(sample.clone());
 
             if (written != null) {
-                assertThat(decoder.reading().read(written.clone())).isEqualTo(written);
+                assertThat(decoder.decodeFunction().read(written.clone())).isEqualTo(written);
             }
         }
     }

@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name in test reports
  * @param samples one valid input of each kind, from which mutations are made
- * @param refusal the exception type with which the decoder rejects invalid input
- * @param reading the function that decodes an input
+ * @param rejectionType the exception type with which the decoder rejects invalid input
+ * @param decodeFunction the function that decodes an input
  */
-public record Decoder(String name, List<byte[]> samples, Class<? extends Exception> refusal, Reading reading) {
+public record Decoder(
+        String name, List<byte[]> samples, Class<? extends Exception> rejectionType, DecodeFunction decodeFunction) {
     /** Decodes one input from a byte array. */
     @FunctionalInterface
-    public interface Reading {
+    public interface DecodeFunction {
         /**
          * {@return the decoded value encoded again, for a round-trip check; null if the format has no encoder}
          *
@@ -29,29 +30,30 @@ public record Decoder(String name, List<byte[]> samples, Class<? extends Excepti
 
     /** Decodes one input from a file. */
     @FunctionalInterface
-    public interface FileReading {
+    public interface FileDecodeFunction {
         /** Decodes a temporary file, which is deleted afterwards. */
         void read(Path file) throws Exception;
     }
 
     /** Creates a fuzz target whose samples are text. */
-    public static Decoder ofText(String name, Class<? extends Exception> refusal, Reading reading, String... samples) {
+    public static Decoder ofText(
+            String name, Class<? extends Exception> rejectionType, DecodeFunction decodeFunction, String... samples) {
         return new Decoder(
                 name,
                 Stream.of(samples)
                         .map(sample -> sample.getBytes(StandardCharsets.UTF_8))
                         .toList(),
-                refusal,
-                reading);
+                rejectionType,
+                decodeFunction);
     }
 
     /** Adapts a file decoder by writing each input to a temporary file. */
-    public static Reading inFile(FileReading reading) {
+    public static DecodeFunction viaTempFile(FileDecodeFunction decodeFunction) {
         return input -> {
             Path file = Files.createTempFile("input", "");
             try {
                 Files.write(file, input);
-                reading.read(file);
+                decodeFunction.read(file);
                 return null;
             } finally {
                 Files.delete(file);

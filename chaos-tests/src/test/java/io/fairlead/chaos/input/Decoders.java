@@ -26,7 +26,7 @@ import io.fairlead.server.service.configcenter.ConfigInput;
 import io.fairlead.server.service.registry.RegistryInput;
 import io.fairlead.server.settings.SettingsInput;
 import io.fairlead.server.tls.TlsInput;
-import io.fairlead.server.transport.FrontInput;
+import io.fairlead.server.transport.GrpcFramingInput;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -39,7 +39,7 @@ final class Decoders {
                     SessionInput::decoders,
                     StoreInput::decoders,
                     LeaseInput::decoders,
-                    FrontInput::decoders,
+                    GrpcFramingInput::decoders,
                     GatewayInput::decoders,
                     RegistryInput::decoders,
                     RestInput::decoders,

@@ -25,7 +25,7 @@ class RaftSimulationExtensionTest {
             new Scenario.Limits(3, 3, Set.of(FaultKind.PROC_CRASH, FaultKind.SNAPSHOT, FaultKind.PART_ISOLATE));
 
     /** A faulty bank that loses one account's balance when it restores a snapshot. */
-    private static final class Forgetful extends Bank {
+    private static final class LossyRestoreBank extends Bank {
         @Override
         public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
             super.restore(snapshot, lastIncludedIndex);
@@ -34,21 +34,21 @@ class RaftSimulationExtensionTest {
     }
 
     /** A nondeterministic bank that skips every 100th transfer, counted across all members. */
-    private static final class Moody extends Bank {
-        private final AtomicLong mood;
+    private static final class NondeterministicBank extends Bank {
+        private final AtomicLong sharedCounter;
 
-        Moody(AtomicLong mood) {
-            this.mood = mood;
+        NondeterministicBank(AtomicLong sharedCounter) {
+            this.sharedCounter = sharedCounter;
         }
 
         @Override
         public Boolean apply(Command command) {
-            return mood.incrementAndGet() % 100 != 0 && super.apply(command);
+            return sharedCounter.incrementAndGet() % 100 != 0 && super.apply(command);
         }
     }
 
     /** A faulty bank that reports success even for a failed transfer. */
-    private static final class Polite extends Bank {
+    private static final class AlwaysSucceedingBank extends Bank {
         @Override
         public Boolean apply(Command command) {
             super.apply(command);
@@ -56,7 +56,7 @@ class RaftSimulationExtensionTest {
         }
     }
 
-    private static Simulated<Bank, Boolean> simulated(Supplier<Bank> maker) {
+    private static Simulated<Bank, Boolean> defineSimulation(Supplier<Bank> maker) {
         return new Simulated<Bank, Boolean>()
                 .machine(maker)
                 .command(random -> Bank.transfer(random.below(5), random.below(5), random.between(1, 60)));
@@ -70,9 +70,9 @@ class RaftSimulationExtensionTest {
     }
 
     @Test
-    void a_rule_that_is_broken_after_a_restart_is_found() {
-        assertThatThrownBy(() ->
-                        run(simulated(Forgetful::new).always("total is constant", bank -> bank.total() == 500)))
+    void rule_violation_after_snapshot_restore_is_reported() {
+        assertThatThrownBy(() -> run(defineSimulation(LossyRestoreBank::new)
+                        .always("total is constant", bank -> bank.total() == 500)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("K1 total is constant")
                 .hasMessageContaining("-Dfairlead.seed=")
@@ -80,23 +80,24 @@ class RaftSimulationExtensionTest {
     }
 
     @Test
-    void members_that_disagree_are_found() {
-        AtomicLong mood = new AtomicLong();
-        assertThatThrownBy(() -> run(simulated(() -> new Moody(mood)).sameState(Bank::accounts)))
+    void nondeterministic_state_machine_is_reported() {
+        AtomicLong sharedCounter = new AtomicLong();
+        assertThatThrownBy(() -> run(defineSimulation(() -> new NondeterministicBank(sharedCounter))
+                        .sameState(Bank::accounts)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("K2 equal logs make equal states")
                 .hasMessageContaining("diverge at command");
     }
 
     @Test
-    void members_that_disagree_since_one_was_restored_are_told_from_those_that_count_differently() {
-        assertThatThrownBy(() -> run(simulated(Forgetful::new).sameState(Bank::accounts)))
+    void divergence_after_restore_is_attributed_to_the_snapshot_code() {
+        assertThatThrownBy(() -> run(defineSimulation(LossyRestoreBank::new).sameState(Bank::accounts)))
                 .hasMessageContaining("K2 equal logs make equal states")
                 .hasMessageContaining("check snapshot, restore");
     }
 
     @Test
-    void snapshots_that_cannot_be_written_are_found() {
+    void snapshot_write_failure_is_reported() {
         Supplier<Bank> unwritable = () -> new Bank() {
             @Override
             public Snapshot snapshot() {
@@ -105,7 +106,7 @@ class RaftSimulationExtensionTest {
                 };
             }
         };
-        assertThatThrownBy(() -> run(simulated(unwritable)))
+        assertThatThrownBy(() -> run(defineSimulation(unwritable)))
                 .hasMessageContaining("K5 snapshots can be written")
                 .hasMessageContaining("NotSerializableException: Account");
     }
@@ -121,24 +122,24 @@ class RaftSimulationExtensionTest {
     }
 
     @Test
-    void wrong_answers_are_found() {
-        Simulated<Bank, Boolean> simulated =
-                simulated(Polite::new).answers((command, done) -> !done || command.getLong(16) <= 50);
+    void invalid_command_result_is_reported() {
+        Simulated<Bank, Boolean> simulated = defineSimulation(AlwaysSucceedingBank::new)
+                .answers((command, done) -> !done || command.getLong(16) <= 50);
         assertThatThrownBy(() -> run(simulated)).hasMessageContaining("K4 results are valid");
     }
 
     @Test
-    void what_holds_only_in_the_end_is_looked_at_in_the_end() {
-        assertThatThrownBy(() -> run(simulated(Bank::new).finallyHolds("always false", bank -> false)))
+    void final_rules_are_checked_at_the_end_of_the_run() {
+        assertThatThrownBy(() -> run(defineSimulation(Bank::new).finallyHolds("always false", bank -> false)))
                 .hasMessageContaining("K3 always false");
     }
 
     @Test
-    void a_simulation_without_commands_is_refused() {
-        Simulated<Bank, Boolean> nothing = new Simulated<Bank, Boolean>().machine(Bank::new);
-        assertThatThrownBy(() -> run(nothing))
+    void simulation_without_commands_is_rejected() {
+        Simulated<Bank, Boolean> incomplete = new Simulated<Bank, Boolean>().machine(Bank::new);
+        assertThatThrownBy(() -> run(incomplete))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("command(...)");
-        assertThat(nothing.rules()).isEmpty();
+        assertThat(incomplete.rules()).isEmpty();
     }
 }

@@ -22,7 +22,7 @@ class StoreSimulationTest {
     private static final long START = Long.getLong("store.start", 0);
 
     @Test
-    void every_store_answers_as_the_model_does_and_two_runs_are_alike() {
+    void stores_match_the_model_and_runs_are_deterministic() {
         LongStream.range(START, START + SEEDS).parallel().forEach(seed -> {
             SimulationResult first = StoreSimulation.run(Scenario.of(seed), false);
             assertThat(first.failure().map(FailureReport::text).orElse(""))
@@ -40,9 +40,9 @@ class StoreSimulationTest {
         "8568339031458448, the lease keeper does not read a store that was closed while its write was in flight",
         "8568339031458415, the checker allows for jumps of a monotonic clock"
     })
-    void seeds_that_once_failed_pass(long seed, String what) {
+    void previously_failing_seeds_pass(long seed, String description) {
         assertThat(StoreSimulation.run(Scenario.of(seed), false).failure().map(FailureReport::text))
-                .as(what)
+                .as(description)
                 .isEmpty();
     }
 }

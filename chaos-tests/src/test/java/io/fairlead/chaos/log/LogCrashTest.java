@@ -2,9 +2,9 @@ package io.fairlead.chaos.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.chaos.log.Crashes.Event;
-import io.fairlead.chaos.log.DrivenLog.Kind;
-import io.fairlead.chaos.log.DrivenLog.Step;
+import io.fairlead.chaos.log.DiskFaultInjector.Event;
+import io.fairlead.chaos.log.LogDriver.Kind;
+import io.fairlead.chaos.log.LogDriver.Step;
 import io.fairlead.chaos.sim.SimulatedCrash;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -24,9 +24,9 @@ class LogCrashTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void a_crash_between_any_two_operations_loses_nothing_that_was_synced(long seed) throws IOException {
-        List<Step> steps = Crashes.script(seed, STEPS);
-        long operations = operationsOf(steps);
+    void crash_at_any_disk_operation_preserves_synced_data(long seed) throws IOException {
+        List<Step> steps = DiskFaultInjector.randomSteps(seed, STEPS);
+        long operations = countDiskOperations(steps);
         assertThat(operations).isGreaterThan(100);
         for (long n = 1; n <= operations; n++) {
             for (int outcome = 0; outcome < OUTCOMES; outcome++) {
@@ -42,36 +42,36 @@ class LogCrashTest {
         long again = 1;
         boolean crashed = true;
         while (crashed) {
-            Crashes crashes = new Crashes(seed);
-            DrivenLog driven = new DrivenLog(crashes.mount());
-            assertThat(runUntilCrash(driven, crashes, n, steps)).isTrue();
-            crashes.disk.crash();
-            crashed = openUntilCrash(driven, crashes, again);
+            DiskFaultInjector faults = new DiskFaultInjector(seed);
+            LogDriver driver = new LogDriver(faults.mount());
+            assertThat(runUntilCrash(driver, faults, n, steps)).isTrue();
+            faults.disk.crash();
+            crashed = openUntilCrash(driver, faults, again);
             if (crashed) {
-                crashes.disk.crash();
-                driven.open(crashes.mount());
+                faults.disk.crash();
+                driver.open(faults.mount());
             }
-            crashes.disk.crash();
-            driven.open(crashes.mount());
-            driven.run(List.of(new Step(Kind.APPEND, 3), new Step(Kind.SYNC, 1), new Step(Kind.REOPEN, 1)));
+            faults.disk.crash();
+            driver.open(faults.mount());
+            driver.run(List.of(new Step(Kind.APPEND, 3), new Step(Kind.SYNC, 1), new Step(Kind.REOPEN, 1)));
             again++;
         }
     }
 
-    private static boolean runUntilCrash(DrivenLog driven, Crashes crashes, long n, List<Step> steps)
+    private static boolean runUntilCrash(LogDriver driver, DiskFaultInjector faults, long n, List<Step> steps)
             throws IOException {
         try {
-            driven.open(crashes.mount(n, Event.CRASH));
-            driven.run(steps);
+            driver.open(faults.mount(n, Event.CRASH));
+            driver.run(steps);
             return false;
         } catch (SimulatedCrash e) {
             return true;
         }
     }
 
-    private static boolean openUntilCrash(DrivenLog driven, Crashes crashes, long n) throws IOException {
+    private static boolean openUntilCrash(LogDriver driver, DiskFaultInjector faults, long n) throws IOException {
         try {
-            driven.open(crashes.mount(n, Event.CRASH));
+            driver.open(faults.mount(n, Event.CRASH));
             return false;
         } catch (SimulatedCrash e) {
             return true;
@@ -80,18 +80,18 @@ class LogCrashTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void after_an_error_a_restart_of_the_process_shows_nothing_that_a_crash_takes_away(long seed) throws IOException {
-        List<Step> steps = Crashes.script(seed, STEPS);
-        long operations = operationsOf(steps);
+    void data_recovered_after_an_io_error_survives_a_later_power_loss(long seed) throws IOException {
+        List<Step> steps = DiskFaultInjector.randomSteps(seed, STEPS);
+        long operations = countDiskOperations(steps);
         for (long n = 1; n <= operations; n++) {
-            Crashes crashes = new Crashes(seed * 1000 + n);
-            DrivenLog driven = new DrivenLog(crashes.mount());
-            if (runUntilError(driven, crashes, n, steps)) {
-                crashes.disk.processExit();
+            DiskFaultInjector faults = new DiskFaultInjector(seed * 1000 + n);
+            LogDriver driver = new LogDriver(faults.mount());
+            if (runUntilError(driver, faults, n, steps)) {
+                faults.disk.processExit();
             }
-            driven.open(crashes.mount());
-            crashes.disk.crash();
-            driven.open(crashes.mount());
+            driver.open(faults.mount());
+            faults.disk.crash();
+            driver.open(faults.mount());
         }
     }
 
@@ -99,14 +99,14 @@ class LogCrashTest {
      * Runs the steps, and returns whether an I/O error stopped them. The log tolerates errors in background work, but
      * must reject writes after a failed append or sync.
      */
-    private static boolean runUntilError(DrivenLog driven, Crashes crashes, long n, List<Step> steps) {
-        Step under = new Step(Kind.REOPEN, 0);
+    private static boolean runUntilError(LogDriver driver, DiskFaultInjector faults, long n, List<Step> steps) {
+        Step currentStep = new Step(Kind.REOPEN, 0);
         try {
-            driven.open(crashes.mount(n, Event.ERROR));
+            driver.open(faults.mount(n, Event.ERROR));
             for (Step step : steps) {
-                under = step;
+                currentStep = step;
                 try {
-                    driven.run(step);
+                    driver.run(step);
                 } catch (IOException e) {
                     if (!EnumSet.of(Kind.PREPARE, Kind.COMPACT, Kind.SNAPSHOT).contains(step.kind())) {
                         throw e;
@@ -115,18 +115,18 @@ class LogCrashTest {
             }
             return false;
         } catch (IOException e) {
-            if (under.kind() == Kind.APPEND || under.kind() == Kind.SYNC) {
-                assertThat(driven.refusesWrites()).isTrue();
+            if (currentStep.kind() == Kind.APPEND || currentStep.kind() == Kind.SYNC) {
+                assertThat(driver.probeWriteRejection()).isTrue();
             }
             return true;
         }
     }
 
-    private static long operationsOf(List<Step> steps) throws IOException {
-        Crashes crashes = new Crashes(0);
-        DrivenLog driven = new DrivenLog(crashes.mount());
-        driven.open(crashes.mount());
-        driven.run(steps);
-        return crashes.operations();
+    private static long countDiskOperations(List<Step> steps) throws IOException {
+        DiskFaultInjector faults = new DiskFaultInjector(0);
+        LogDriver driver = new LogDriver(faults.mount());
+        driver.open(faults.mount());
+        driver.run(steps);
+        return faults.operationCount();
     }
 }

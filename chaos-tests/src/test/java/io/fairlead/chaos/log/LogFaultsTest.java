@@ -3,7 +3,7 @@ package io.fairlead.chaos.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.fairlead.chaos.log.DrivenLog.Step;
+import io.fairlead.chaos.log.LogDriver.Step;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.spi.Disk;
@@ -39,39 +39,39 @@ class LogFaultsTest {
     }
 
     @Test
-    void a_disk_that_is_full_at_any_byte_loses_nothing_and_is_used_again_when_it_has_space() throws IOException {
-        List<Step> steps = Crashes.script(5, 25);
-        Crashes unlimited = new Crashes(1);
-        DrivenLog whole = new DrivenLog(unlimited.mount());
-        whole.open(unlimited.mount());
-        whole.run(steps);
+    void full_disk_loses_no_data_and_log_resumes_when_space_is_freed() throws IOException {
+        List<Step> steps = DiskFaultInjector.randomSteps(5, 25);
+        DiskFaultInjector unlimited = new DiskFaultInjector(1);
+        LogDriver reference = new LogDriver(unlimited.mount());
+        reference.open(unlimited.mount());
+        reference.run(steps);
         int full = 0;
         for (long capacity = 0; capacity < 16_000; capacity += 37) {
-            Crashes crashes = new Crashes(capacity);
-            crashes.disk.setCapacity(capacity);
-            DrivenLog driven = new DrivenLog(crashes.mount());
+            DiskFaultInjector faults = new DiskFaultInjector(capacity);
+            faults.disk.setCapacity(capacity);
+            LogDriver driver = new LogDriver(faults.mount());
             try {
-                driven.open(crashes.mount());
-                driven.run(steps);
+                driver.open(faults.mount());
+                driver.run(steps);
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining("No space left");
                 full++;
             }
-            crashes.disk.processExit();
-            crashes.disk.setCapacity(Long.MAX_VALUE);
-            driven.open(crashes.mount());
-            driven.run(steps);
+            faults.disk.processExit();
+            faults.disk.setCapacity(Long.MAX_VALUE);
+            driver.open(faults.mount());
+            driver.run(steps);
         }
         assertThat(full).isGreaterThan(100);
     }
 
     @Test
-    void a_write_that_fails_half_way_leaves_a_torn_tail() throws IOException {
+    void partially_failed_write_is_discarded_after_restart() throws IOException {
         for (int half = 0; half < 300; half += 7) {
-            Crashes crashes = new Crashes(1);
+            DiskFaultInjector faults = new DiskFaultInjector(1);
             int bytes = half;
             boolean[] failing = {false};
-            Disk disk = new WrappedDisk(crashes.mount()) {
+            Disk disk = new WrappedDisk(faults.mount()) {
                 @Override
                 protected void write(DiskFile file, ByteBuffer source, long position) throws IOException {
                     if (failing[0]) {
@@ -87,8 +87,8 @@ class LogFaultsTest {
             failing[0] = true;
             assertThatIOException().isThrownBy(() -> log.append(entries(4, 4, 50)));
             assertThatIOException().isThrownBy(log::sync).withMessageContaining("failed before");
-            crashes.disk.processExit();
-            try (SegmentedLog again = SegmentedLog.open(crashes.mount(), "log", LARGE)) {
+            faults.disk.processExit();
+            try (SegmentedLog again = SegmentedLog.open(faults.mount(), "log", LARGE)) {
                 assertThat(again.recovered().damage()).isNull();
                 assertThat(again.recovered().last().index()).isEqualTo(3);
                 again.append(entries(4, 1, 10));
@@ -97,46 +97,46 @@ class LogFaultsTest {
     }
 
     @Test
-    void reads_that_return_little_at_a_time_are_repeated() throws IOException {
-        Crashes crashes = new Crashes(1);
-        Disk disk = new WrappedDisk(crashes.mount()) {
+    void short_reads_are_continued_until_complete() throws IOException {
+        DiskFaultInjector faults = new DiskFaultInjector(1);
+        Disk disk = new WrappedDisk(faults.mount()) {
             private int count;
 
             @Override
             protected int read(DiskFile file, ByteBuffer target, long position) throws IOException {
                 int length = Math.min(target.remaining(), 1 + count++ % 7);
-                ByteBuffer some = target.duplicate().limit(target.position() + length);
-                int read = file.read(some, position);
-                target.position(some.position());
+                ByteBuffer part = target.duplicate().limit(target.position() + length);
+                int read = file.read(part, position);
+                target.position(part.position());
                 return read;
             }
         };
-        for (int life = 0; life < 3; life++) {
+        for (int processRun = 0; processRun < 3; processRun++) {
             try (SegmentedLog log = SegmentedLog.open(disk, "log", LARGE)) {
-                assertThat(log.recovered().last().index()).isEqualTo(life * 20L);
-                log.append(entries(life * 20L + 1, 20, 100));
+                assertThat(log.recovered().last().index()).isEqualTo(processRun * 20L);
+                log.append(entries(processRun * 20L + 1, 20, 100));
                 log.sync();
-                assertThat(LogModel.read(log, 1)).hasSize(life * 20 + 20);
+                assertThat(LogModel.read(log, 1)).hasSize(processRun * 20 + 20);
             }
         }
     }
 
     /** The disk reports success, but drops the write or puts it at the wrong offset. */
     @Test
-    void a_write_that_went_nowhere_or_elsewhere_is_found_or_harmless() throws IOException {
+    void lost_or_misdirected_write_is_detected_or_harmless() throws IOException {
         int found = 0;
         for (int number = 0; number < 60; number++) {
             for (int offset : new int[] {Integer.MAX_VALUE, 512, -64}) {
-                found += misdirect(number, offset) ? 1 : 0;
+                found += runWithMisdirectedWrite(number, offset) ? 1 : 0;
             }
         }
         assertThat(found).isGreaterThan(60);
     }
 
-    private static boolean misdirect(int number, int offset) throws IOException {
-        Crashes crashes = new Crashes(1);
+    private static boolean runWithMisdirectedWrite(int number, int offset) throws IOException {
+        DiskFaultInjector faults = new DiskFaultInjector(1);
         LogSettings settings = new LogSettings(1024, 1 << 20, 1, 1, 2, 7);
-        Disk disk = new WrappedDisk(crashes.mount()) {
+        Disk disk = new WrappedDisk(faults.mount()) {
             private int count;
 
             @Override
@@ -156,7 +156,7 @@ class LogFaultsTest {
                 log.sync();
             }
         }
-        try (SegmentedLog log = SegmentedLog.open(crashes.mount(), "log", settings)) {
+        try (SegmentedLog log = SegmentedLog.open(faults.mount(), "log", settings)) {
             Recovered recovered = log.recovered();
             if (recovered.damage() == null) {
                 assertThat(recovered.last().index()).as("write %d", number).isEqualTo(40);
@@ -170,58 +170,58 @@ class LogFaultsTest {
     }
 
     @Test
-    void a_batch_costs_one_write_and_one_sync_and_36_bytes() throws IOException {
-        Crashes crashes = new Crashes(1);
-        SegmentedLog log = SegmentedLog.open(crashes.mount(), "log", LARGE);
+    void batch_needs_one_write_one_sync_and_36_bytes_of_overhead() throws IOException {
+        DiskFaultInjector faults = new DiskFaultInjector(1);
+        SegmentedLog log = SegmentedLog.open(faults.mount(), "log", LARGE);
         log.append(entries(1, 1, 0));
         log.sync();
-        long operations = crashes.operations();
-        long writes = crashes.writes();
+        long operations = faults.operationCount();
+        long writes = faults.writeCount();
         long bytes = log.sizeBytes();
-        long written = crashes.writtenBytes();
+        long written = faults.writtenBytes();
         for (int batch = 0; batch < 100; batch++) {
             log.append(entries(2 + batch * 5, 5, 20));
             log.sync();
         }
-        assertThat(crashes.writes() - writes).isEqualTo(100);
-        assertThat(crashes.operations() - operations).as("writes and syncs").isEqualTo(200);
+        assertThat(faults.writeCount() - writes).isEqualTo(100);
+        assertThat(faults.operationCount() - operations).as("writes and syncs").isEqualTo(200);
         long batches = 100 * (36 + 5 * (Entry.HEADER_BYTES + 20));
         assertThat(log.sizeBytes() - bytes).isEqualTo(batches);
-        assertThat(crashes.writtenBytes() - written)
+        assertThat(faults.writtenBytes() - written)
                 .as("bytes written, including the zero padding of each block")
                 .isBetween(batches, 2 * batches + 4096);
     }
 
     @Test
-    void several_batches_share_a_sync_and_a_segment_costs_three_more() throws IOException {
-        Crashes crashes = new Crashes(1);
-        SegmentedLog log = SegmentedLog.open(crashes.mount(), "log", LARGE);
+    void batches_share_one_sync_and_a_new_segment_adds_three_syncs() throws IOException {
+        DiskFaultInjector faults = new DiskFaultInjector(1);
+        SegmentedLog log = SegmentedLog.open(faults.mount(), "log", LARGE);
         log.append(entries(1, 1, 0));
         log.sync();
         log.prepareNextSegment();
-        long syncs = crashes.disk.syncs();
+        long syncs = faults.disk.syncCount();
         log.append(entries(2, 1, 100));
         log.append(entries(3, 1, 100));
         log.append(entries(4, 1, 100));
         log.sync();
-        assertThat(crashes.disk.syncs() - syncs).isEqualTo(1);
+        assertThat(faults.disk.syncCount() - syncs).isEqualTo(1);
         log.append(entries(5, 1, 900_000));
         log.append(entries(6, 1, 900_000));
         log.sync();
-        assertThat(crashes.disk.syncs() - syncs)
+        assertThat(faults.disk.syncCount() - syncs)
                 .as("sealing, header, directory, twice; batch")
                 .isEqualTo(8);
     }
 
     @Test
-    void reads_compactions_and_new_segments_go_on_beside_a_sync_that_is_stuck() throws Exception {
-        CountDownLatch stuck = new CountDownLatch(1);
+    void stalled_sync_does_not_block_reads_compaction_or_segment_preparation() throws Exception {
+        CountDownLatch stalled = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        Disk disk = new WrappedDisk(new Crashes(1).mount()) {
+        Disk disk = new WrappedDisk(new DiskFaultInjector(1).mount()) {
             @Override
             protected void sync(DiskFile file) throws IOException {
                 if (Thread.currentThread().getName().equals("writer")) {
-                    stuck.countDown();
+                    stalled.countDown();
                     try {
                         released.await();
                     } catch (InterruptedException e) {
@@ -250,7 +250,7 @@ class LogFaultsTest {
                 },
                 "writer");
         writer.start();
-        assertThat(stuck.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(stalled.await(60, TimeUnit.SECONDS)).isTrue();
 
         log.prepareNextSegment();
         log.compact(20);

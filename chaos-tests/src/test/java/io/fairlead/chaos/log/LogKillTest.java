@@ -26,10 +26,10 @@ class LogKillTest {
 
     @Test
     @Timeout(300)
-    void what_a_killed_process_said_to_be_durable_is_there() throws Exception {
+    void synced_entries_survive_sigkill() throws Exception {
         long acknowledged = 0;
-        for (int life = 1; life <= KILLS; life++) {
-            acknowledged = Math.max(acknowledged, writeUntilKilled(10 + life * 17));
+        for (int processRun = 1; processRun <= KILLS; processRun++) {
+            acknowledged = Math.max(acknowledged, writeUntilKilled(10 + processRun * 17));
             check(acknowledged);
         }
     }

@@ -29,7 +29,7 @@ final class LogModel {
             return entries.get((int) (index - beforeFirst.index() - 1));
         }
 
-        Content after(Write write) {
+        Content afterWrite(Write write) {
             EntryId before = beforeFirst;
             List<Entry> all = new ArrayList<>(entries);
             EntryId reset = write.reset();
@@ -50,56 +50,56 @@ final class LogModel {
     /** The contents that a crash may leave: the one at the last sync, and one for each later write. */
     private final List<Content> possible = new ArrayList<>(List.of(Content.EMPTY));
 
-    private long compacted = 1;
+    private long compactionIndex = 1;
 
     /** Returns the log's content including unsynced writes. */
-    Content newest() {
+    Content latestContent() {
         return possible.get(possible.size() - 1);
     }
 
     /** Returns the log's content at the last sync. */
-    Content durable() {
+    Content durableContent() {
         return possible.get(0);
     }
 
     /** Records a write. Must be called before the write is passed to the log. */
-    void writing(Write write) {
-        possible.add(newest().after(write));
+    void recordWrite(Write write) {
+        possible.add(latestContent().afterWrite(write));
     }
 
     /** Records that a sync has made all writes durable. */
-    void synced() {
-        Content now = newest();
+    void recordSync() {
+        Content now = latestContent();
         possible.clear();
         possible.add(now);
     }
 
     /** Records a compaction. Must be called before the log is compacted. */
-    void compacting(long firstIndex) {
-        compacted = firstIndex;
+    void recordCompaction(long firstIndex) {
+        compactionIndex = firstIndex;
     }
 
     /** Returns the index before which entries may have been compacted. */
-    long compacted() {
-        return compacted;
+    long compactionIndex() {
+        return compactionIndex;
     }
 
     /** Checks a recovered log against the model, and then treats the recovered content as durable. */
     void check(LogStore log) throws IOException {
         Recovered found = log.recovered();
         assertThat(found.damage()).isNull();
-        List<Content> explanations = new ArrayList<>();
+        List<Content> matches = new ArrayList<>();
         for (Content content : possible) {
             if (content.last().equals(found.last())
                     && content.hardState().equals(found.hardState())
                     && contains(content, found, log)) {
-                explanations.add(content);
+                matches.add(content);
             }
         }
-        assertThat(explanations)
+        assertThat(matches)
                 .as("found %s with %s, expected one of %s", found.last(), found.hardState(), this)
                 .isNotEmpty();
-        Content content = explanations.get(explanations.size() - 1);
+        Content content = matches.get(matches.size() - 1);
         possible.clear();
         possible.add(content);
     }
@@ -111,22 +111,23 @@ final class LogModel {
             first = content.beforeFirst().index() + 1;
         }
         assertThat(first)
-                .isLessThanOrEqualTo(Math.max(compacted, content.beforeFirst().index() + 1));
-        return isSame(content, first, read(log, first)) && isSame(content, first, found.tail());
+                .isLessThanOrEqualTo(
+                        Math.max(compactionIndex, content.beforeFirst().index() + 1));
+        return hasSameEntries(content, first, read(log, first)) && hasSameEntries(content, first, found.tail());
     }
 
     /** Reads all entries from index {@code first} to the end of the log. */
     static List<Entry> read(LogStore log, long first) throws IOException {
         List<Entry> all = new ArrayList<>();
-        List<Entry> some = log.read(first, Long.MAX_VALUE, 700);
-        while (!some.isEmpty()) {
-            all.addAll(some);
-            some = log.read(first + all.size(), Long.MAX_VALUE, 700);
+        List<Entry> batch = log.read(first, Long.MAX_VALUE, 700);
+        while (!batch.isEmpty()) {
+            all.addAll(batch);
+            batch = log.read(first + all.size(), Long.MAX_VALUE, 700);
         }
         return all;
     }
 
-    private static boolean isSame(Content content, long first, List<Entry> entries) {
+    private static boolean hasSameEntries(Content content, long first, List<Entry> entries) {
         long begin =
                 entries.isEmpty() ? content.last().index() + 1 : entries.get(0).index();
         if (begin < first || content.last().index() - begin + 1 != entries.size()) {

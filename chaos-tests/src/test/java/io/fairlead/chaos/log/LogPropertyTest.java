@@ -1,8 +1,8 @@
 package io.fairlead.chaos.log;
 
-import io.fairlead.chaos.log.Crashes.Event;
-import io.fairlead.chaos.log.DrivenLog.Kind;
-import io.fairlead.chaos.log.DrivenLog.Step;
+import io.fairlead.chaos.log.DiskFaultInjector.Event;
+import io.fairlead.chaos.log.LogDriver.Kind;
+import io.fairlead.chaos.log.LogDriver.Step;
 import io.fairlead.chaos.sim.SimulatedCrash;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +17,7 @@ import net.jqwik.api.constraints.Size;
 /** Tests that the log matches its model after random operations, crashes, process exits and I/O errors. */
 class LogPropertyTest {
     /** The ways in which a process run can end. */
-    enum End {
+    enum Termination {
         POWER_LOSS,
         PROCESS_EXIT,
         ERROR_AND_PROCESS_EXIT,
@@ -25,37 +25,38 @@ class LogPropertyTest {
     }
 
     /** The steps of one process run, and the number of disk operations after which it ends. */
-    record Life(List<Step> steps, long operations, End end) {}
+    record ProcessRun(List<Step> steps, long operations, Termination end) {}
 
     @Property(seed = "1", tries = 1000)
-    void a_log_is_what_was_written_to_it(@ForAll("processRuns") @Size(max = 6) List<Life> lives, @ForAll long seed)
-            throws IOException {
-        Crashes crashes = new Crashes(seed);
-        DrivenLog log = new DrivenLog(crashes.mount());
-        for (Life life : lives) {
-            live(life, log, crashes);
+    void log_matches_the_model_after_random_operations_and_crashes(
+            @ForAll("processRuns") @Size(max = 6) List<ProcessRun> processRuns, @ForAll long seed) throws IOException {
+        DiskFaultInjector faults = new DiskFaultInjector(seed);
+        LogDriver log = new LogDriver(faults.mount());
+        for (ProcessRun processRun : processRuns) {
+            runProcess(processRun, log, faults);
         }
-        log.open(crashes.mount());
+        log.open(faults.mount());
         log.run(List.of(new Step(Kind.APPEND, 1), new Step(Kind.SYNC, 1), new Step(Kind.REOPEN, 1)));
     }
 
-    private static void live(Life life, DrivenLog log, Crashes crashes) {
-        boolean error = life.end == End.ERROR_AND_POWER_LOSS || life.end == End.ERROR_AND_PROCESS_EXIT;
+    private static void runProcess(ProcessRun processRun, LogDriver log, DiskFaultInjector faults) {
+        boolean error = processRun.end == Termination.ERROR_AND_POWER_LOSS
+                || processRun.end == Termination.ERROR_AND_PROCESS_EXIT;
         try {
-            log.open(crashes.mount(life.operations, error ? Event.ERROR : Event.CRASH));
-            log.run(life.steps);
+            log.open(faults.mount(processRun.operations, error ? Event.ERROR : Event.CRASH));
+            log.run(processRun.steps);
         } catch (SimulatedCrash | IOException e) {
             // The injected fault ends this process run, as intended.
         }
-        if (life.end == End.POWER_LOSS || life.end == End.ERROR_AND_POWER_LOSS) {
-            crashes.disk.crash();
+        if (processRun.end == Termination.POWER_LOSS || processRun.end == Termination.ERROR_AND_POWER_LOSS) {
+            faults.disk.crash();
         } else {
-            crashes.disk.processExit();
+            faults.disk.processExit();
         }
     }
 
     @Provide("processRuns")
-    Arbitrary<List<Life>> lives() {
+    Arbitrary<List<ProcessRun>> processRuns() {
         Arbitrary<Kind> kinds = Arbitraries.frequencyOf(
                 net.jqwik.api.Tuple.of(6, Arbitraries.of(Kind.APPEND, Kind.APPEND_MUCH)),
                 net.jqwik.api.Tuple.of(3, Arbitraries.just(Kind.SYNC)),
@@ -64,8 +65,10 @@ class LogPropertyTest {
                         kinds, Arbitraries.integers().between(1, 1000))
                 .as(Step::new);
         return Combinators.combine(
-                        steps.list().ofMaxSize(40), Arbitraries.longs().between(1, 150), Arbitraries.of(End.class))
-                .as(Life::new)
+                        steps.list().ofMaxSize(40),
+                        Arbitraries.longs().between(1, 150),
+                        Arbitraries.of(Termination.class))
+                .as(ProcessRun::new)
                 .list();
     }
 }

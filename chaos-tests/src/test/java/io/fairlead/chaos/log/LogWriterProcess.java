@@ -29,7 +29,7 @@ final class LogWriterProcess {
 
     public static void main(String[] args) throws IOException {
         SegmentedLog log = SegmentedLog.open(new NioDisk(Path.of(args[0])), "log", SETTINGS);
-        Thread background = new Thread(() -> prepareForEver(log));
+        Thread background = new Thread(() -> prepareSegmentsForever(log));
         background.setDaemon(true);
         background.start();
         long index = log.recovered().last().index();
@@ -48,7 +48,7 @@ final class LogWriterProcess {
         }
     }
 
-    private static void prepareForEver(SegmentedLog log) {
+    private static void prepareSegmentsForever(SegmentedLog log) {
         try {
             while (true) {
                 log.prepareNextSegment();

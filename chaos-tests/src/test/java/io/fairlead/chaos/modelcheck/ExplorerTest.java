@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Model-checks every order of events in small clusters, more than a million states in total. */
 @Tag("extended")
 class ExplorerTest {
-    private static final long FAR_TOO_MANY = 20_000_000;
+    private static final long MAX_STATES = 20_000_000;
 
     static Stream<Bounds> bounds() {
         return Stream.of(
@@ -27,15 +27,15 @@ class ExplorerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("bounds")
-    void figure_3_holds_in_every_state(Bounds bounds) {
-        Explorer.Result result = new Explorer(bounds).explore(FAR_TOO_MANY);
+    void raft_safety_properties_hold_in_every_reachable_state(Bounds bounds) {
+        Explorer.Result result = new Explorer(bounds).explore(MAX_STATES);
         System.out.printf("%s: %,d states, %,d steps%n", bounds, result.states(), result.steps());
         assertThat(result.violation()).isEmpty();
         assertThat(result.complete()).isTrue();
     }
 
     @Test
-    void a_lone_voter_elects_itself() {
+    void single_voter_elects_itself() {
         Explorer.Result result = new Explorer(Bounds.of(1, 0, 1).with(Event.TIMEOUT, 1)).explore(100);
         assertThat(result.complete()).isTrue();
         assertThat(result.states())

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ScriptTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/scripts");
     private static final boolean UPDATE = Boolean.getBoolean("updateScripts");
-    private static final String ANSWER = "  ";
+    private static final String OUTPUT_INDENT = "  ";
 
     static List<Path> scripts() throws IOException {
         try (Stream<Path> files = Files.list(SCRIPTS)) {
@@ -28,9 +28,9 @@ class ScriptTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
-    void the_members_do_what_the_script_says(Path script) throws IOException {
+    void script_produces_its_expected_output(Path script) throws IOException {
         String expected = Files.readString(script);
-        String actual = play(expected);
+        String actual = runScript(expected);
         if (UPDATE) {
             Files.writeString(script, actual);
         } else {
@@ -42,23 +42,25 @@ class ScriptTest {
      * Runs a script, and returns it with the actual output. Indented lines are output; other lines are commands,
      * comments or blank.
      */
-    private static String play(String script) {
+    private static String runScript(String script) {
         ScriptedCluster cluster = new ScriptedCluster();
         StringBuilder played = new StringBuilder();
-        for (String line :
-                script.lines().filter(each -> !each.startsWith(ANSWER)).toList()) {
+        for (String line : script.lines()
+                .filter(element -> !element.startsWith(OUTPUT_INDENT))
+                .toList()) {
             played.append(line).append('\n');
             if (!line.isBlank() && !line.startsWith("#")) {
                 cluster.run(line)
                         .lines()
-                        .forEach(answer -> played.append(ANSWER).append(answer).append('\n'));
+                        .forEach(response ->
+                                played.append(OUTPUT_INDENT).append(response).append('\n'));
             }
         }
         return played.toString();
     }
 
     @Test
-    void there_are_at_least_twenty() throws IOException {
+    void at_least_20_scripts_exist() throws IOException {
         assertThat(scripts()).hasSizeGreaterThanOrEqualTo(20);
     }
 }

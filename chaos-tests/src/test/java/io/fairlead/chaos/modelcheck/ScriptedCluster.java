@@ -35,12 +35,12 @@ final class ScriptedCluster {
 
     private final TreeMap<Long, CoreDisk> disks = new TreeMap<>();
     private final TreeMap<Long, CoreMember> running = new TreeMap<>();
-    private final List<RaftMessage> wire = new ArrayList<>();
-    private final TreeSet<Long> cut = new TreeSet<>();
+    private final List<RaftMessage> network = new ArrayList<>();
+    private final TreeSet<Long> isolated = new TreeSet<>();
     private final List<String> output = new ArrayList<>();
     private long now = 1_000_000 * CoreMember.MILLIS;
     private long changes;
-    private boolean quiet;
+    private boolean hidesMessages;
 
     /** Executes one script command, and returns its output. */
     String run(String line) {
@@ -53,27 +53,27 @@ final class ScriptedCluster {
                 options.put(word.substring(0, equals), word.substring(equals + 1));
             }
         }
-        if (!clusterCommand(words, options)) {
-            memberCommand(words, Long.parseLong(words.get(1)), options);
+        if (!tryClusterCommand(words, options)) {
+            runMemberCommand(words, Long.parseLong(words.get(1)), options);
         }
         return String.join("\n", output);
     }
 
-    private boolean clusterCommand(List<String> words, Map<String, String> options) {
+    private boolean tryClusterCommand(List<String> words, Map<String, String> options) {
         switch (words.get(0)) {
-            case "cluster" -> found(options);
-            case "deliver" -> take(options).forEach(this::deliver);
-            case "drop" -> take(options).forEach(message -> output.add("lost: " + describe(message)));
+            case "cluster" -> bootstrap(options);
+            case "deliver" -> takeMatchingMessages(options).forEach(this::deliver);
+            case "drop" -> takeMatchingMessages(options).forEach(message -> output.add("lost: " + describe(message)));
             case "repeat" -> {
-                List<RaftMessage> twice = take(options);
+                List<RaftMessage> twice = takeMatchingMessages(options);
                 twice.forEach(this::deliver);
                 twice.forEach(this::deliver);
             }
-            case "settle" -> settle();
-            case "heal" -> cut.clear();
+            case "settle" -> runUntilIdle();
+            case "heal" -> isolated.clear();
             case "pass" -> now += Long.parseLong(words.get(1).replace("ms", "")) * CoreMember.MILLIS;
             case "status" -> disks.keySet().forEach(id -> output.add(status(id)));
-            case "wire" -> wire.forEach(message -> output.add(describe(message)));
+            case "wire" -> network.forEach(message -> output.add(describe(message)));
             default -> {
                 return false;
             }
@@ -81,14 +81,14 @@ final class ScriptedCluster {
         return true;
     }
 
-    private void memberCommand(List<String> words, long id, Map<String, String> options) {
+    private void runMemberCommand(List<String> words, long id, Map<String, String> options) {
         switch (words.get(0)) {
-            case "timeout" -> timeout(id);
+            case "timeout" -> expireTimer(id);
             case "propose" -> step(id, member -> propose(member, words.get(2)));
             case "persist" -> step(id, this::persistAll);
             case "crash" -> crash(id, options);
             case "restart" -> start(id);
-            case "cut" -> cut.add(id);
+            case "cut" -> isolated.add(id);
             case "read" -> step(id, member -> member.step(now, core -> core.readIndex(++changes, now)));
             case "transfer" -> {
                 long target = Long.parseLong(words.get(2));
@@ -108,19 +108,19 @@ final class ScriptedCluster {
      * Expires a member's timer. A follower treats a late tick as a process pause and restarts its timer, so the timer
      * is then expired again.
      */
-    private void timeout(long id) {
+    private void expireTimer(long id) {
         boolean late = now > member(id).server().nextDeadlineNanos();
         now = Math.max(now, member(id).server().nextDeadlineNanos());
         step(id, member -> member.step(now, core -> core.onTick(now)));
         if (late && member(id).server().role().equals("FOLLOWER")) {
-            timeout(id);
+            expireTimer(id);
         }
     }
 
-    private void found(Map<String, String> options) {
-        Configuration founding = configuration(options);
-        founding.members().forEach(member -> disks.put(member.id(), new CoreDisk(founding)));
-        for (long spare : ids(options.getOrDefault("spares", ""))) {
+    private void bootstrap(Map<String, String> options) {
+        Configuration initialMembership = configuration(options);
+        initialMembership.members().forEach(member -> disks.put(member.id(), new CoreDisk(initialMembership)));
+        for (long spare : parseIds(options.getOrDefault("spares", ""))) {
             disks.put(spare, new CoreDisk(Configuration.empty()));
         }
         disks.keySet().forEach(this::start);
@@ -128,14 +128,14 @@ final class ScriptedCluster {
 
     private static Configuration configuration(Map<String, String> options) {
         List<Member> members = new ArrayList<>();
-        SortedSet<Long> voters = ids(options.getOrDefault("voters", ""));
-        SortedSet<Long> learners = ids(options.getOrDefault("learners", ""));
+        SortedSet<Long> voters = parseIds(options.getOrDefault("voters", ""));
+        SortedSet<Long> learners = parseIds(options.getOrDefault("learners", ""));
         voters.forEach(id -> members.add(Member.of(id, "n" + id)));
         learners.forEach(id -> members.add(Member.of(id, "n" + id)));
         return new Configuration(members, voters, new TreeSet<>(), learners, new TreeSet<>(), false, false);
     }
 
-    private static SortedSet<Long> ids(String text) {
+    private static SortedSet<Long> parseIds(String text) {
         return COMMA.splitAsStream(text)
                 .filter(id -> !id.isEmpty())
                 .map(Long::valueOf)
@@ -161,21 +161,21 @@ final class ScriptedCluster {
     private void crash(long id, Map<String, String> options) {
         CoreMember member = member(id);
         for (int i = 0; i < Integer.parseInt(options.getOrDefault("writes", "0")); i++) {
-            member.writeUnnoticed();
+            member.persistWithoutNotifying();
         }
         running.remove(id);
     }
 
     private interface Step {
-        void of(CoreMember member);
+        void applyTo(CoreMember member);
     }
 
     private void step(long id, Step step) {
         CoreMember member = member(id);
-        step.of(member);
-        for (RaftMessage message : member.takeSent()) {
-            wire.add(message);
-            if (!quiet) {
+        step.applyTo(member);
+        for (RaftMessage message : member.drainSentMessages()) {
+            network.add(message);
+            if (!hidesMessages) {
                 output.add(describe(message));
             }
         }
@@ -187,52 +187,53 @@ final class ScriptedCluster {
     }
 
     private void persistAll(CoreMember member) {
-        for (int i = member.writing(); i > 0; i--) {
+        for (int i = member.pendingWriteCount(); i > 0; i--) {
             member.persist(now);
         }
     }
 
-    private List<RaftMessage> take(Map<String, String> options) {
-        Predicate<RaftMessage> wanted = message -> matches(options, "from", message.from())
+    private List<RaftMessage> takeMatchingMessages(Map<String, String> options) {
+        Predicate<RaftMessage> filter = message -> matches(options, "from", message.from())
                 && matches(options, "to", message.to())
                 && message.getClass().getSimpleName().matches(options.getOrDefault("type", ".*"));
-        List<RaftMessage> taken = wire.stream().filter(wanted).toList();
-        wire.removeAll(taken);
+        List<RaftMessage> taken = network.stream().filter(filter).toList();
+        network.removeAll(taken);
         return taken;
     }
 
     private static boolean matches(Map<String, String> options, String name, long id) {
-        return !options.containsKey(name) || ids(options.getOrDefault(name, "")).contains(id);
+        return !options.containsKey(name)
+                || parseIds(options.getOrDefault(name, "")).contains(id);
     }
 
     private void deliver(RaftMessage message) {
-        boolean passes = !cut.contains(message.from()) && !cut.contains(message.to());
+        boolean passes = !isolated.contains(message.from()) && !isolated.contains(message.to());
         if (passes && running.containsKey(message.to())) {
             step(message.to(), member -> member.step(now, core -> core.onMessage(message, now)));
-        } else if (!quiet) {
+        } else if (!hidesMessages) {
             output.add("lost: " + describe(message));
         }
     }
 
     /** Syncs writes and delivers messages until the cluster is idle, without printing the messages. */
-    private void settle() {
-        quiet = true;
+    private void runUntilIdle() {
+        hidesMessages = true;
         boolean moved = true;
         while (moved) {
-            List<RaftMessage> underWay = List.copyOf(wire);
-            wire.clear();
-            underWay.forEach(this::deliver);
-            moved = !underWay.isEmpty();
-            for (Map.Entry<Long, CoreMember> each : running.entrySet()) {
-                moved |= each.getValue().writing() > 0;
-                step(each.getKey(), this::persistAll);
-                if (each.getValue().isFetching()) {
+            List<RaftMessage> inFlight = List.copyOf(network);
+            network.clear();
+            inFlight.forEach(this::deliver);
+            moved = !inFlight.isEmpty();
+            for (Map.Entry<Long, CoreMember> element : running.entrySet()) {
+                moved |= element.getValue().pendingWriteCount() > 0;
+                step(element.getKey(), this::persistAll);
+                if (element.getValue().isFetchingSnapshot()) {
                     moved = true;
-                    step(each.getKey(), member -> member.installSnapshot(now));
+                    step(element.getKey(), member -> member.installSnapshot(now));
                 }
             }
         }
-        quiet = false;
+        hidesMessages = false;
     }
 
     private String status(long id) {
@@ -251,10 +252,11 @@ final class ScriptedCluster {
     }
 
     private static String describe(RaftMessage message) {
-        return message.from() + "->" + message.to() + " " + message.getClass().getSimpleName() + details(message);
+        return message.from() + "->" + message.to() + " " + message.getClass().getSimpleName()
+                + describeFields(message);
     }
 
-    private static String details(RaftMessage message) {
+    private static String describeFields(RaftMessage message) {
         if (message instanceof AppendEntries m) {
             return " term " + m.term() + " prev " + m.prev() + " commit " + m.leaderCommit() + " entries "
                     + m.entries().stream().map(Entry::id).map(EntryId::toString).toList();

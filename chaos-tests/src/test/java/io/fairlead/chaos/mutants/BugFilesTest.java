@@ -16,7 +16,7 @@ class BugFilesTest {
 
         assertThat(BugFile.readAll())
                 .isNotEmpty()
-                .allSatisfy(bug -> assertThat(sources.with(bug)).isNotEmpty());
+                .allSatisfy(bug -> assertThat(sources.applyBug(bug)).isNotEmpty());
     }
 
     @Test
@@ -26,7 +26,7 @@ class BugFilesTest {
 
         assertThat(BugFile.read(List.of("server", "registry"))).isNotEmpty().allSatisfy(bug -> {
             Path classes = Files.createDirectory(directory.resolve(bug.id()));
-            BuggyClasses.compile(sources.with(bug), classes);
+            MutantCompiler.compile(sources.applyBug(bug), classes);
             assertThat(classes).isDirectoryRecursivelyContaining("glob:**.class");
         });
     }

@@ -24,13 +24,14 @@ class ExplorerFindsBugsTest {
                 "leader-counts-unsynced",
                 "acknowledged-before-sync",
             })
-    void a_bug_is_found(String id) {
+    void explorer_detects_injected_bug(String id) {
         Bug bug = BugFile.readAll().stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow();
-        BuggyLibrary library = BuggyLibrary.with(ProductionSources.read().with(bug));
-        LongFunction<String> explorer = Hunt.in(library, ExplorerHunt.class);
+        MutantClassLoader library =
+                MutantClassLoader.fromSources(ProductionSources.read().applyBug(bug));
+        LongFunction<String> explorer = SeedRunner.loadRunner(library, ExplorerRunner.class);
         assertThat(explorer.apply(STATES))
                 .as("violation found within %d states for: %s", STATES, bug)
                 .isNotEmpty();

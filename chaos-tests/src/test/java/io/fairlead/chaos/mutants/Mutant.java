@@ -27,14 +27,14 @@ record Mutant(String type, int line, String description, Path code) {
             Pattern.DOTALL);
 
     /** Reads the mutants that no unit test killed from PIT's reports. */
-    static List<Mutant> surviving(Path reports) throws IOException {
+    static List<Mutant> readSurvivors(Path reports) throws IOException {
         Set<List<String>> survivors = LISTED.matcher(Files.readString(reports.resolve("mutations.xml")))
                 .results()
                 .map(each ->
-                        List.of(each.group(1), unescaped(each.group(2)), each.group(5), each.group(4), each.group(3)))
+                        List.of(each.group(1), unescapeXml(each.group(2)), each.group(5), each.group(4), each.group(3)))
                 .collect(Collectors.toSet());
         List<Mutant> found = new ArrayList<>();
-        for (Path file : files(reports.resolve("export"), "details.txt")) {
+        for (Path file : findFiles(reports.resolve("export"), "details.txt")) {
             Matcher details = DETAILS.matcher(Files.readString(file));
             if (details.find()
                     && survivors.contains(List.of(
@@ -43,14 +43,14 @@ record Mutant(String type, int line, String description, Path code) {
                             details.group(3),
                             details.group(4),
                             details.group(5)))) {
-                Path code = files(file.resolveSibling("."), ".class").get(0);
+                Path code = findFiles(file.resolveSibling("."), ".class").get(0);
                 found.add(new Mutant(details.group(1), Integer.parseInt(details.group(5)), details.group(6), code));
             }
         }
         return found;
     }
 
-    private static List<Path> files(Path directory, String ending) throws IOException {
+    private static List<Path> findFiles(Path directory, String ending) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.toString().endsWith(ending))
                     .sorted()
@@ -58,7 +58,7 @@ record Mutant(String type, int line, String description, Path code) {
         }
     }
 
-    private static String unescaped(String xml) {
+    private static String unescapeXml(String xml) {
         return xml.replace("&#60;", "<")
                 .replace("&#62;", ">")
                 .replace("&lt;", "<")

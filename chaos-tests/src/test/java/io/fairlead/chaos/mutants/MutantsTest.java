@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MutantsTest {
     private static final int MORE_SEEDS = Integer.getInteger("seeds", 300);
     private static final ProductionSources SOURCES = ProductionSources.read();
-    private static final Map<String, Finding> FINDINGS = Finding.readAll();
+    private static final Map<String, Detection> FINDINGS = Detection.readAll();
 
     static List<Bug> bugs() {
         return BugFile.readAll();
@@ -27,27 +27,27 @@ class MutantsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("bugs")
-    void every_bug_is_found(Bug bug) {
-        Search search = new Search(bug, SOURCES);
-        Optional<Finding> before = Optional.ofNullable(FINDINGS.get(bug.id()));
-        Optional<Finding> found = before.flatMap(finding -> search.at(finding.seed(), 1));
-        assertThat(found.or(() -> search.from0(MORE_SEEDS)))
+    void simulator_detects_every_injected_bug(Bug bug) {
+        SeedSearch search = new SeedSearch(bug, SOURCES);
+        Optional<Detection> before = Optional.ofNullable(FINDINGS.get(bug.id()));
+        Optional<Detection> found = before.flatMap(finding -> search.trySeed(finding.seed(), 1));
+        assertThat(found.or(() -> search.trySeedsFromZero(MORE_SEEDS)))
                 .as("detection within %d seeds of: %s", MORE_SEEDS, bug)
                 .isPresent();
     }
 
     @Test
-    void there_are_at_least_forty_bugs_of_different_names() {
+    void at_least_forty_injected_bugs_exist_with_unique_ids() {
         assertThat(bugs().stream().map(Bug::id).collect(Collectors.toSet()))
                 .hasSize(bugs().size())
                 .hasSizeGreaterThanOrEqualTo(40);
     }
 
     @Test
-    void the_table_in_the_documentation_is_current() {
-        assertThat(Table.read())
+    void mutant_table_in_documentation_is_up_to_date() {
+        assertThat(MutantTable.read())
                 .as("docs/testing/mutants.md; run Survey to regenerate it")
-                .isEqualTo(Table.render(bugs(), FINDINGS));
+                .isEqualTo(MutantTable.render(bugs(), FINDINGS));
         assertThat(FINDINGS.keySet())
                 .as("bugs that were found at the last survey")
                 .isEqualTo(bugs().stream().map(Bug::id).collect(Collectors.toSet()));

@@ -24,17 +24,18 @@ class RegistryMutantsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("bugs")
     void every_injected_bug_is_found(Bug bug) {
-        BuggyLibrary library = BuggyLibrary.with(SOURCES.with(bug), System.getProperty("java.class.path"));
-        LongFunction<String> hunt = Hunt.in(library, RegistryHunt.class);
+        MutantClassLoader library =
+                MutantClassLoader.fromSources(SOURCES.applyBug(bug), System.getProperty("java.class.path"));
+        LongFunction<String> runner = SeedRunner.loadRunner(library, RegistryRunner.class);
 
         String firstFailure = LongStream.range(0, MAX_SEEDS)
-                .mapToObj(hunt)
+                .mapToObj(runner)
                 .filter(report -> !report.isEmpty())
                 .findFirst()
                 .orElse("none");
 
         assertThat(firstFailure.split(" ", 2)[0])
                 .as("the rule of the first failure, %s", firstFailure)
-                .isIn(List.of(bug.breaks().split(", ", -1)));
+                .isIn(List.of(bug.violatedRules().split(", ", -1)));
     }
 }

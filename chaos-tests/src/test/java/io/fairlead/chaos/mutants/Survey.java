@@ -14,37 +14,37 @@ final class Survey {
 
     public static void main(String[] arguments) {
         int runs = Integer.parseInt(arguments[0]);
-        List<String> wanted = List.of(arguments).subList(1, arguments.length);
+        List<String> bugIds = List.of(arguments).subList(1, arguments.length);
         ProductionSources sources = ProductionSources.read();
         List<Bug> bugs = BugFile.readAll();
-        Map<String, Finding> findings = Finding.readAll();
+        Map<String, Detection> findings = Detection.readAll();
         findings.keySet().removeIf(id -> bugs.stream().noneMatch(bug -> bug.id().equals(id)));
         for (Bug bug : bugs) {
-            if (wanted.isEmpty() || wanted.contains(bug.id())) {
+            if (bugIds.isEmpty() || bugIds.contains(bug.id())) {
                 long begin = System.nanoTime();
-                Optional<Finding> finding = search(bug, sources, runs);
+                Optional<Detection> finding = search(bug, sources, runs);
                 finding.ifPresentOrElse(found -> findings.put(bug.id(), found), () -> findings.remove(bug.id()));
                 System.out.printf(
                         Locale.ROOT,
                         "%-28s %5.1f s %s%n",
                         bug.id(),
                         (System.nanoTime() - begin) / 1e9,
-                        finding.map(Finding::toString).orElse("NOT FOUND"));
+                        finding.map(Detection::toString).orElse("NOT FOUND"));
             }
         }
-        Finding.writeAll(findings);
-        Table.write(bugs, findings);
+        Detection.writeAll(findings);
+        MutantTable.write(bugs, findings);
     }
 
     /**
      * Searches for a seed that detects the bug. A bug that no longer matches the sources is reported without aborting
      * the other searches.
      */
-    private static Optional<Finding> search(Bug bug, ProductionSources sources, int runs) {
+    private static Optional<Detection> search(Bug bug, ProductionSources sources, int runs) {
         try {
-            return new Search(bug, sources).from0(runs);
-        } catch (AssertionError misfit) {
-            System.out.println(misfit.getMessage());
+            return new SeedSearch(bug, sources).trySeedsFromZero(runs);
+        } catch (AssertionError mismatch) {
+            System.out.println(mismatch.getMessage());
             return Optional.empty();
         }
     }

@@ -25,7 +25,7 @@ import java.util.function.LongFunction;
  */
 final class Survivors {
     private static final Path REPORTS = Path.of("../raft-core/target/pit-reports");
-    private static final int PATIENCE_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private final long seeds;
 
@@ -35,89 +35,90 @@ final class Survivors {
 
     public static void main(String[] arguments) throws IOException {
         Survivors survivors = new Survivors(Long.parseLong(arguments[0]));
-        String wanted = ".*(" + (arguments.length > 1 ? arguments[1] : "") + ").*";
-        List<Mutant> mutants = Mutant.surviving(REPORTS).stream()
-                .filter(mutant -> mutant.type().matches(wanted))
+        String classPattern = ".*(" + (arguments.length > 1 ? arguments[1] : "") + ").*";
+        List<Mutant> mutants = Mutant.readSurvivors(REPORTS).stream()
+                .filter(mutant -> mutant.type().matches(classPattern))
                 .toList();
-        companies(mutants).parallelStream().forEach(company -> survivors.hunt(company, 0));
+        splitIntoBatches(mutants).parallelStream().forEach(batch -> survivors.testBatch(batch, 0));
     }
 
-    private static List<List<Mutant>> companies(List<Mutant> mutants) {
-        List<List<Mutant>> companies = new ArrayList<>();
+    private static List<List<Mutant>> splitIntoBatches(List<Mutant> mutants) {
+        List<List<Mutant>> batches = new ArrayList<>();
         Map<String, Integer> placed = new HashMap<>();
         for (Mutant mutant : mutants) {
             int place = placed.merge(mutant.type(), 1, Integer::sum);
-            if (place > companies.size()) {
-                companies.add(new ArrayList<>());
+            if (place > batches.size()) {
+                batches.add(new ArrayList<>());
             }
-            companies.get(place - 1).add(mutant);
+            batches.get(place - 1).add(mutant);
         }
-        return companies;
+        return batches;
     }
 
-    private void hunt(List<Mutant> company, long firstSeed) {
-        if (company.isEmpty()) {
+    private void testBatch(List<Mutant> batch, long firstSeed) {
+        if (batch.isEmpty()) {
             return;
         }
-        LongFunction<String> simulator = simulatorWith(company);
+        LongFunction<String> simulator = simulatorWith(batch);
         for (long seed = firstSeed; seed < seeds; seed++) {
             String report = simulator.apply(seed);
             if (!report.isEmpty()) {
-                List<Mutant> others = new ArrayList<>(company);
-                if (others.removeAll(culprits(company, seed, report))) {
-                    hunt(others, seed);
+                List<Mutant> others = new ArrayList<>(batch);
+                if (others.removeAll(findFailingMutants(batch, seed, report))) {
+                    testBatch(others, seed);
                 } else { // These mutants fail only in combination.
-                    for (List<Mutant> half : halves(company)) {
-                        hunt(half, seed);
+                    for (List<Mutant> half : splitInHalf(batch)) {
+                        testBatch(half, seed);
                     }
                 }
                 return;
             }
         }
-        company.forEach(mutant -> System.out.println(mutant + ": NOT FOUND"));
+        batch.forEach(mutant -> System.out.println(mutant + ": NOT FOUND"));
     }
 
     /** Bisects a failed batch to find the mutants that fail the seed on their own. */
-    private static List<Mutant> culprits(List<Mutant> company, long seed, String report) {
-        if (company.size() == 1) {
-            System.out.println(company.get(0) + ": seed " + seed + ", " + report);
-            return company;
+    private static List<Mutant> findFailingMutants(List<Mutant> batch, long seed, String report) {
+        if (batch.size() == 1) {
+            System.out.println(batch.get(0) + ": seed " + seed + ", " + report);
+            return batch;
         }
         List<Mutant> found = new ArrayList<>();
-        for (List<Mutant> half : halves(company)) {
+        for (List<Mutant> half : splitInHalf(batch)) {
             String ofHalf = simulatorWith(half).apply(seed);
             if (!ofHalf.isEmpty()) {
-                found.addAll(culprits(half, seed, ofHalf));
+                found.addAll(findFailingMutants(half, seed, ofHalf));
             }
         }
         return found;
     }
 
-    private static List<List<Mutant>> halves(List<Mutant> company) {
-        int middle = company.size() / 2;
-        return List.of(company.subList(0, middle), company.subList(middle, company.size()));
+    private static List<List<Mutant>> splitInHalf(List<Mutant> batch) {
+        int middle = batch.size() / 2;
+        return List.of(batch.subList(0, middle), batch.subList(middle, batch.size()));
     }
 
-    private static LongFunction<String> simulatorWith(List<Mutant> company) {
+    private static LongFunction<String> simulatorWith(List<Mutant> batch) {
         Map<String, byte[]> classes = new HashMap<>();
         try {
-            for (Mutant mutant : company) {
+            for (Mutant mutant : batch) {
                 classes.put(mutant.type(), Files.readAllBytes(mutant.code()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        LongFunction<String> simulator = Hunt.in(BuggyLibrary.of(classes), Hunt.class);
-        return seed -> inTime(() -> simulator.apply(seed));
+        LongFunction<String> simulator =
+                SeedRunner.loadRunner(MutantClassLoader.fromBytecode(classes), SeedRunner.class);
+        return seed -> runWithTimeout(() -> simulator.apply(seed));
     }
 
     @SuppressWarnings({"deprecation", "removal"}) // Only Thread.stop ends a loop that ignores interrupts.
-    private static String inTime(Callable<String> run) {
+    private static String runWithTimeout(Callable<String> run) {
         FutureTask<String> report = new FutureTask<>(run);
         Thread thread = new Thread(report, "seed");
         thread.start();
         try {
-            return report.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return report.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             thread.stop();
             return "timed out";

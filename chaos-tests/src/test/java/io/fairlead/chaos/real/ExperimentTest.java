@@ -34,16 +34,16 @@ class ExperimentTest {
     private static final Duration DURATION = Duration.ofSeconds(5);
 
     /** Longer timeouts, because members respond slowly on a busy machine. */
-    private static final String[] PATIENT = {"--heartbeat-interval=100", "--election-timeout=1000"};
+    private static final String[] LONG_TIMEOUTS = {"--heartbeat-interval=100", "--election-timeout=1000"};
 
     /**
      * The faults that need an earlier build, more than three members or root privileges, and the one that does nothing.
      */
-    private static final Set<Nemeses> LEFT_OUT =
+    private static final Set<Nemeses> EXCLUDED_NEMESES =
             EnumSet.of(Nemeses.UPGRADE, Nemeses.PARTITION_RING, Nemeses.POWER_LOSS, Nemeses.FULL_DISK, Nemeses.NONE);
 
     /** The workloads that share one run, which saves time and covers TLS and authentication. */
-    private static final Set<Workloads> TOGETHER = EnumSet.of(
+    private static final Set<Workloads> COMBINED_WORKLOADS = EnumSet.of(
             Workloads.NATIVE_REGISTRATION,
             Workloads.NACOS_REGISTRATION,
             Workloads.NACOS_CLIENT_REGISTRATION,
@@ -54,31 +54,31 @@ class ExperimentTest {
 
     private static Set<Workloads> workloads() {
         String wanted = System.getProperty("workload", "");
-        return Workloads.forFaults().stream()
+        return Workloads.faultTolerantWorkloads().stream()
                 .filter(workload ->
-                        wanted.isEmpty() ? !TOGETHER.contains(workload) : wanted.equals(workload.toString()))
+                        wanted.isEmpty() ? !COMBINED_WORKLOADS.contains(workload) : wanted.equals(workload.toString()))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Workloads.class)));
     }
 
     /** Picks two nemeses for a workload from a shuffled list, so that none repeats before all have been used. */
-    private static Map<String, Nemesis> two(Workloads workload) {
-        List<Nemeses> all = new ArrayList<>(EnumSet.complementOf(EnumSet.copyOf(LEFT_OUT)));
+    private static Map<String, Nemesis> pickTwoNemeses(Workloads workload) {
+        List<Nemeses> all = new ArrayList<>(EnumSet.complementOf(EnumSet.copyOf(EXCLUDED_NEMESES)));
         Collections.shuffle(all, new Random(SEED));
         int first = 2 * List.of(Workloads.values()).indexOf(workload);
-        Map<String, Nemesis> drawn = new LinkedHashMap<>();
+        Map<String, Nemesis> selected = new LinkedHashMap<>();
         for (int i = first; i < first + 2; i++) {
             Nemeses nemesis = all.get(i % all.size());
-            drawn.put(nemesis.toString(), nemesis.create());
+            selected.put(nemesis.toString(), nemesis.create());
         }
-        return drawn;
+        return selected;
     }
 
     @Test
     void several_workloads_run_at_the_same_time_with_tls_and_authentication() throws Exception {
         Map<String, Workload> workloads = new LinkedHashMap<>();
-        TOGETHER.forEach(workload -> workloads.put(workload.toString(), workload.create()));
-        Program program = Program.ofThisBuild().with(PATIENT);
-        Plan plan = new Plan(3, program, program, 3, 100, DURATION, SEED, true);
+        COMBINED_WORKLOADS.forEach(workload -> workloads.put(workload.toString(), workload.create()));
+        Program program = Program.ofThisBuild().withOptions(LONG_TIMEOUTS);
+        ExperimentPlan plan = new ExperimentPlan(3, program, program, 3, 100, DURATION, SEED, true);
 
         Report report = new Experiment(plan, workloads, Map.of("kill-leader", Nemeses.KILL_LEADER.create())).run();
 
@@ -88,25 +88,26 @@ class ExperimentTest {
         assertThat(verdicts.values())
                 .as("%skept %s", ExperimentSummary.of(report), report.directory())
                 .allMatch(Verdict::isLinearizable);
-        assertThat(report.figures()).anyMatch(line -> line.startsWith("longest time without a write"));
+        assertThat(report.measurements()).anyMatch(line -> line.startsWith("longest time without a write"));
     }
 
     @ParameterizedTest
     @MethodSource("workloads")
-    void clients_see_what_can_be_whatever_breaks(Workloads workload) throws Exception {
+    void workload_passes_all_checks_under_two_faults(Workloads workload) throws Exception {
         long seed = SEED + workload.toString().hashCode();
-        Map<String, Nemesis> nemeses = two(workload);
-        Program program = Program.ofThisBuild().with(PATIENT);
+        Map<String, Nemesis> nemeses = pickTwoNemeses(workload);
+        Program program = Program.ofThisBuild().withOptions(LONG_TIMEOUTS);
 
-        Report report =
-                new Experiment(new Plan(3, program, program, 6, 120, DURATION, seed), workload.create(), nemeses).run();
+        Report report = new Experiment(
+                        new ExperimentPlan(3, program, program, 6, 120, DURATION, seed), workload.create(), nemeses)
+                .run();
 
         String summary = String.format(
                 "%s under %s, -Dseed=%d%n%s",
                 workload, String.join(", ", nemeses.keySet()), SEED, ExperimentSummary.of(report));
         System.out.println(summary);
         assumeTrue(report.skipped().size() < nemeses.size(), "this machine cannot inject either fault");
-        assertThat(report.isRight())
+        assertThat(report.allChecksPassed())
                 .as("%skept %s", summary, report.directory())
                 .isTrue();
     }

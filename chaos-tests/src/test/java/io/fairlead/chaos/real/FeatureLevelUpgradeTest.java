@@ -1,6 +1,6 @@
 package io.fairlead.chaos.real;
 
-import static io.fairlead.chaos.real.UpgradeLoad.ok;
+import static io.fairlead.chaos.real.UpgradeLoad.sendExpectingSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -35,45 +35,48 @@ class FeatureLevelUpgradeTest {
 
     @ParameterizedTest
     @EnumSource
-    void the_cluster_serves_everything_at_each_step_and_raises_its_level_after_the_last(
+    void rolling_upgrade_keeps_serving_and_raises_feature_level_after_last_member(
             Release release, @TempDir Path directory) throws Exception {
-        Program old = Program.ofBuild(release.jars()).with(TIMEOUTS);
-        Program current = Program.ofThisBuild().with(TIMEOUTS);
-        try (Cluster cluster = new Cluster(directory, new Plan(3, old, current, 1, 1, Duration.ZERO, 1))) {
+        Program old = Program.ofBuild(release.jars()).withOptions(TIMEOUTS);
+        Program current = Program.ofThisBuild().withOptions(TIMEOUTS);
+        try (Cluster cluster = new Cluster(directory, new ExperimentPlan(3, old, current, 1, 1, Duration.ZERO, 1))) {
             List<Member> members = cluster.members();
-            String zooKeeper = members.stream().map(Member::serveZooKeeper).collect(Collectors.joining(","));
+            String zooKeeper = members.stream().map(Member::enableZooKeeperPort).collect(Collectors.joining(","));
             cluster.startAll();
             cluster.awaitServing();
-            ok(members.get(0), "PUT", KEPT, REPORT);
-            ok(members.get(0), "PUT", KEPT + "/status?value=OUT_OF_SERVICE", "");
-            ok(members.get(0), "PUT", AGENT + "service/register", CONSUL_SERVICE);
+            sendExpectingSuccess(members.get(0), "PUT", KEPT, REPORT);
+            sendExpectingSuccess(members.get(0), "PUT", KEPT + "/status?value=OUT_OF_SERVICE", "");
+            sendExpectingSuccess(members.get(0), "PUT", AGENT + "service/register", CONSUL_SERVICE);
             UpgradeLoad load = new UpgradeLoad(members, zooKeeper);
             try {
                 restart(cluster, load, members.get(0), current);
                 restart(cluster, load, members.get(1), current);
-                useEverything(members.get(0), members.get(2));
-                useEverything(members.get(2), members.get(1));
+                exerciseAllApis(members.get(0), members.get(2));
+                exerciseAllApis(members.get(2), members.get(1));
 
                 // Each member has now run the new release at some time, but never all at once.
                 restart(cluster, load, members.get(0), old);
                 restart(cluster, load, members.get(2), current);
-                assertThat(level(members.get(2))).isEqualTo(release.level);
+                assertThat(featureLevel(members.get(2))).isEqualTo(release.level);
 
                 restart(cluster, load, members.get(0), current);
                 for (Member member : members) {
-                    Awaitility.await().atMost(TIMEOUT).until(() -> level(member) == FeatureLevel.SUPPORTED);
+                    Awaitility.await().atMost(TIMEOUT).until(() -> featureLevel(member) == FeatureLevel.SUPPORTED);
                 }
-                useEverything(members.get(1), members.get(0));
+                exerciseAllApis(members.get(1), members.get(0));
                 load.stopAndVerify();
             } finally {
                 load.close();
             }
-            assertThat(ok(members.get(1), "PUT", KEPT, REPORT)).contains("\"effectiveStatus\":\"OUT_OF_SERVICE\"");
-            ok(members.get(2), "PUT", AGENT + "service/register", CONSUL_SERVICE);
-            assertThat(JSON.readTree(ok(members.get(1), "GET", PASSING, ""))).hasSize(1);
-            ok(members.get(0), "PUT", AGENT + "service/deregister/web-1", "");
-            assertThat(ok(members.get(1), "GET", "/v1/catalog/services", "")).doesNotContain("web");
-            assertThat(Agreement.check(cluster).isLinearizable()).isTrue();
+            assertThat(sendExpectingSuccess(members.get(1), "PUT", KEPT, REPORT))
+                    .contains("\"effectiveStatus\":\"OUT_OF_SERVICE\"");
+            sendExpectingSuccess(members.get(2), "PUT", AGENT + "service/register", CONSUL_SERVICE);
+            assertThat(JSON.readTree(sendExpectingSuccess(members.get(1), "GET", PASSING, "")))
+                    .hasSize(1);
+            sendExpectingSuccess(members.get(0), "PUT", AGENT + "service/deregister/web-1", "");
+            assertThat(sendExpectingSuccess(members.get(1), "GET", "/v1/catalog/services", ""))
+                    .doesNotContain("web");
+            assertThat(StoreHashChecker.check(cluster).isLinearizable()).isTrue();
             Awaitility.await()
                     .atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(storeHashes(members))
@@ -84,44 +87,51 @@ class FeatureLevelUpgradeTest {
 
     private static void restart(Cluster cluster, UpgradeLoad load, Member member, Program program) throws Exception {
         member.stop();
-        member.runs(program);
+        member.setProgram(program);
         member.start();
         cluster.awaitServing();
         load.awaitProgress();
     }
 
     /** Makes each kind of change at one member, and reads its result at another. */
-    private static void useEverything(Member writer, Member reader) throws Exception {
+    private static void exerciseAllApis(Member writer, Member reader) throws Exception {
         String service = "/registry/v1/services/changed";
         String instance = service + "/instances/a";
-        ok(writer, "PUT", instance, REPORT);
-        ok(writer, "PUT", instance, REPORT.replace("3600", "1800"));
-        ok(writer, "PATCH", instance, "{'weight':5}");
-        ok(writer, "POST", instance + "/drain", "");
-        assertThat(ok(reader, "GET", instance + "?consistent", ""))
+        sendExpectingSuccess(writer, "PUT", instance, REPORT);
+        sendExpectingSuccess(writer, "PUT", instance, REPORT.replace("3600", "1800"));
+        sendExpectingSuccess(writer, "PATCH", instance, "{'weight':5}");
+        sendExpectingSuccess(writer, "POST", instance + "/drain", "");
+        assertThat(sendExpectingSuccess(reader, "GET", instance + "?consistent", ""))
                 .contains("\"weight\":5.0", "\"ttlSeconds\":1800", "\"effectiveStatus\":\"DRAINING\"");
-        ok(writer, "DELETE", instance + "?why=done", "");
-        assertThat(ok(reader, "GET", service + "?consistent", "")).contains("\"instances\":[]");
+        sendExpectingSuccess(writer, "DELETE", instance + "?why=done", "");
+        assertThat(sendExpectingSuccess(reader, "GET", service + "?consistent", ""))
+                .contains("\"instances\":[]");
 
-        ok(writer, "PUT", AGENT + "check/fail/service:web-1", "");
-        assertThat(JSON.readTree(ok(reader, "GET", PASSING, ""))).isEmpty();
-        ok(writer, "PUT", AGENT + "check/pass/service:web-1", "");
-        assertThat(JSON.readTree(ok(reader, "GET", PASSING, ""))).hasSize(1);
-        ok(writer, "PUT", AGENT + "service/register", CONSUL_SERVICE.replace("web", "db"));
-        ok(reader, "PUT", AGENT + "check/pass/service:db-1", "");
-        ok(reader, "PUT", AGENT + "service/deregister/db-1", "");
+        sendExpectingSuccess(writer, "PUT", AGENT + "check/fail/service:web-1", "");
+        assertThat(JSON.readTree(sendExpectingSuccess(reader, "GET", PASSING, "")))
+                .isEmpty();
+        sendExpectingSuccess(writer, "PUT", AGENT + "check/pass/service:web-1", "");
+        assertThat(JSON.readTree(sendExpectingSuccess(reader, "GET", PASSING, "")))
+                .hasSize(1);
+        sendExpectingSuccess(writer, "PUT", AGENT + "service/register", CONSUL_SERVICE.replace("web", "db"));
+        sendExpectingSuccess(reader, "PUT", AGENT + "check/pass/service:db-1", "");
+        sendExpectingSuccess(reader, "PUT", AGENT + "service/deregister/db-1", "");
 
-        String session = JSON.readTree(ok(writer, "PUT", "/v1/session/create", "{'TTL':'60s','LockDelay':'0s'}"))
+        String session = JSON.readTree(
+                        sendExpectingSuccess(writer, "PUT", "/v1/session/create", "{'TTL':'60s','LockDelay':'0s'}"))
                 .get("ID")
                 .asText();
-        assertThat(ok(writer, "PUT", "/v1/kv/lock?acquire=" + session, "")).startsWith("true");
-        assertThat(ok(reader, "GET", "/v1/kv/lock?consistent", "")).contains(session);
-        ok(writer, "PUT", "/v1/session/destroy/" + session, "");
-        assertThat(ok(reader, "GET", "/v1/kv/lock?consistent", "")).doesNotContain(session);
+        assertThat(sendExpectingSuccess(writer, "PUT", "/v1/kv/lock?acquire=" + session, ""))
+                .startsWith("true");
+        assertThat(sendExpectingSuccess(reader, "GET", "/v1/kv/lock?consistent", ""))
+                .contains(session);
+        sendExpectingSuccess(writer, "PUT", "/v1/session/destroy/" + session, "");
+        assertThat(sendExpectingSuccess(reader, "GET", "/v1/kv/lock?consistent", ""))
+                .doesNotContain(session);
     }
 
-    private static int level(Member member) throws Exception {
-        return Requests.metric(member, "fairlead_cluster_feature_level");
+    private static int featureLevel(Member member) throws Exception {
+        return Requests.readGauge(member, "fairlead_cluster_feature_level");
     }
 
     /** Returns each member's store hash, which unlike the key hash also covers leases and the feature level. */
@@ -138,10 +148,10 @@ class FeatureLevelUpgradeTest {
 
     private static void assertOldReleaseRefusesTheDirectory(Member member, Program old) throws Exception {
         member.stop();
-        member.runs(old);
+        member.setProgram(old);
         member.start();
         Awaitility.await().atMost(TIMEOUT).until(() -> !member.isRunning());
-        assertThat(Files.readString(member.log()))
+        assertThat(Files.readString(member.logFile()))
                 .containsAnyOf("the data directory has format", "is not supported by this release");
     }
 }

@@ -3,8 +3,8 @@ package io.fairlead.chaos.real;
 import static io.fairlead.chaos.real.Requests.ANONYMOUS;
 import static io.fairlead.chaos.real.Requests.await;
 import static io.fairlead.chaos.real.Requests.call;
-import static io.fairlead.chaos.real.Requests.json;
-import static io.fairlead.chaos.real.Requests.metric;
+import static io.fairlead.chaos.real.Requests.callForJson;
+import static io.fairlead.chaos.real.Requests.readGauge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -26,14 +26,14 @@ final class Installation {
     final List<Member> members = new ArrayList<>();
 
     /** The build that members run from their next start. */
-    Build build;
+    BuildLauncher build;
 
     String clusterToken = "etcd-cluster";
 
     private final String[] options;
     private final Map<Member, Integer> dnsPorts = new HashMap<>(); // Includes removed members.
 
-    Installation(Path directory, Build build, List<String> options) throws IOException, InterruptedException {
+    Installation(Path directory, BuildLauncher build, List<String> options) throws IOException, InterruptedException {
         this.directory = directory;
         this.tls = Tls.create(directory);
         this.build = build;
@@ -42,9 +42,9 @@ final class Installation {
 
     /** Adds a member to the list, without telling the cluster. */
     Member newMember() {
-        Member member =
-                new Member("n" + (dnsPorts.size() + 1), directory, build.program(Build.KV_SERVER), Optional.of(tls));
-        var unused = member.serveZooKeeper();
+        Member member = new Member(
+                "n" + (dnsPorts.size() + 1), directory, build.program(BuildLauncher.KV_SERVER), Optional.of(tls));
+        var unused = member.enableZooKeeperPort();
         dnsPorts.put(member, FreePort.next());
         members.add(member);
         return member;
@@ -58,11 +58,11 @@ final class Installation {
         return members.stream().map(member -> member + "=" + member.peerUrl()).collect(Collectors.joining(","));
     }
 
-    List<Member> running() {
+    List<Member> runningMembers() {
         return members.stream().filter(Member::isRunning).toList();
     }
 
-    List<Member> except(Member member) {
+    List<Member> membersExcept(Member member) {
         return members.stream().filter(other -> other != member).toList();
     }
 
@@ -71,23 +71,23 @@ final class Installation {
      * member.
      */
     void launch(Member member, String mainClass, String... flags) throws IOException {
-        member.runs(build.program(mainClass)
-                .with("--enable-v2", "--dns-port=" + dnsPort(member), "--dns-user=root", "--bcrypt-cost=4")
-                .with("--initial-cluster-token=" + clusterToken)
-                .with(options)
-                .with(flags));
-        member.belongsTo(initialCluster());
+        member.setProgram(build.program(mainClass)
+                .withOptions("--enable-v2", "--dns-port=" + dnsPort(member), "--dns-user=root", "--bcrypt-cost=4")
+                .withOptions("--initial-cluster-token=" + clusterToken)
+                .withOptions(options)
+                .withOptions(flags));
+        member.setInitialCluster(initialCluster());
         member.start();
     }
 
     /** Starts those of the given members that are down, and waits until all are ready. */
-    void start(List<Member> some) throws IOException, InterruptedException {
-        for (Member member : some) {
-            launch(member, Build.KV_SERVER);
+    void start(List<Member> toStart) throws IOException, InterruptedException {
+        for (Member member : toStart) {
+            launch(member, BuildLauncher.KV_SERVER);
         }
-        for (Member member : some) {
+        for (Member member : toStart) {
             call(member, ANONYMOUS, "GET /readyz");
-            await("the repair of " + member).until(() -> metric(member, "fairlead_raft_in_repair") == 0);
+            await("the repair of " + member).until(() -> readGauge(member, "fairlead_raft_in_repair") == 0);
         }
     }
 
@@ -102,14 +102,14 @@ final class Installation {
         // The store hash is that of the corruption check. It has no revision, so members may differ for a moment.
         await("agreement").untilAsserted(() -> {
             Set<String> states = new HashSet<>();
-            for (Member member : running()) {
-                var store = json(member, "POST /v3/maintenance/hash {}");
-                var keys = json(member, "POST /v3/maintenance/hashkv {}");
+            for (Member member : runningMembers()) {
+                var store = callForJson(member, "POST /v3/maintenance/hash {}");
+                var keys = callForJson(member, "POST /v3/maintenance/hashkv {}");
                 states.add("cluster %s, store hash %s, key hash %s"
                         .formatted(
                                 store.requiredAt("/header/cluster_id"), store.required("hash"), keys.required("hash")));
                 assertThat(alarms(member)).as("alarms at %s", member).isEmpty();
-                assertThat(isListedBy(member))
+                assertThat(matchesMemberListOf(member))
                         .as("%s lists %s", member, members)
                         .isTrue();
             }
@@ -118,14 +118,14 @@ final class Installation {
     }
 
     /** Whether a member's list has exactly the members of this installation. */
-    boolean isListedBy(Member member) throws IOException, InterruptedException {
-        return json(member, "POST /v3/cluster/member/list {'linearizable':true}").findValues("peerURLs").stream()
+    boolean matchesMemberListOf(Member member) throws IOException, InterruptedException {
+        return callForJson(member, "POST /v3/cluster/member/list {'linearizable':true}").findValues("peerURLs").stream()
                 .map(urls -> urls.path(0).asText())
                 .collect(Collectors.toSet())
                 .equals(members.stream().map(Member::peerUrl).collect(Collectors.toSet()));
     }
 
     static List<String> alarms(Member member) throws IOException, InterruptedException {
-        return json(member, "POST /v3/maintenance/alarm {}").findValuesAsText("alarm");
+        return callForJson(member, "POST /v3/maintenance/alarm {}").findValuesAsText("alarm");
     }
 }

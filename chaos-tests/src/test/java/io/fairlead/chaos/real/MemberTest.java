@@ -13,16 +13,17 @@ class MemberTest {
     /** A member with corrupt files can be started early, when a concurrent fault is healed first. */
     @ParameterizedTest
     @CsvSource({"true,0", "false,1"})
-    void a_refused_start_is_a_collapse_unless_files_were_damaged(
-            boolean isDamaged, int collapses, @TempDir Path directory) throws Exception {
-        Member member = new Member("n1", directory, Program.ofThisBuild().with("--no-such-option"), Optional.empty());
-        member.setDamaged(isDamaged);
+    void failed_start_counts_as_unexpected_exit_unless_files_are_corrupt(
+            boolean isCorrupt, int unexpectedExits, @TempDir Path directory) throws Exception {
+        Member member =
+                new Member("n1", directory, Program.ofThisBuild().withOptions("--no-such-option"), Optional.empty());
+        member.setCorrupt(isCorrupt);
         member.start();
         Condition hasEnded = () -> !member.isRunning();
-        assertThat(hasEnded.holdsWithin(Duration.ofMinutes(1))).isTrue();
+        assertThat(hasEnded.awaitTrue(Duration.ofMinutes(1))).isTrue();
 
         member.kill();
 
-        assertThat(member.collapses()).isEqualTo(collapses);
+        assertThat(member.unexpectedExits()).isEqualTo(unexpectedExits);
     }
 }

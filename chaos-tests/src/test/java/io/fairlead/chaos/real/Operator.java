@@ -3,12 +3,12 @@ package io.fairlead.chaos.real;
 import static io.fairlead.chaos.real.Requests.ANONYMOUS;
 import static io.fairlead.chaos.real.Requests.await;
 import static io.fairlead.chaos.real.Requests.call;
-import static io.fairlead.chaos.real.Requests.json;
-import static io.fairlead.chaos.real.Requests.metric;
+import static io.fairlead.chaos.real.Requests.callForJson;
+import static io.fairlead.chaos.real.Requests.readGauge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.fairlead.chaos.real.Applications.Batch;
+import io.fairlead.chaos.real.ApiDataVerifier.Batch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +24,12 @@ final class Operator {
     private record Backup(String file, List<Batch> batches) {}
 
     private final Installation cluster;
-    private final Applications applications;
-    private final Build tested;
+    private final ApiDataVerifier applications;
+    private final BuildLauncher tested;
     private final SplittableRandom random;
     private final List<Backup> backups = new ArrayList<>();
 
-    Operator(Installation cluster, Applications applications, Build tested, long seed) {
+    Operator(Installation cluster, ApiDataVerifier applications, BuildLauncher tested, long seed) {
         this.cluster = cluster;
         this.applications = applications;
         this.tested = tested;
@@ -41,14 +41,14 @@ final class Operator {
         switch (step) {
             case START, START_4C4A150 -> {
                 bootstrap();
-                applications.registerProbedService(any());
+                applications.registerProbedService(randomRunningMember());
             }
             case START_61E5D5B5 -> bootstrap(); // That release does not probe services on a member's host.
             case UPGRADE -> upgrade();
             case UPGRADE_DIVERGED, UPGRADE_WITH_ALARM -> upgradeDiverged(step == Step.UPGRADE_WITH_ALARM);
-            case BACKUP -> tested.run(Build.KV_BACKUP, "verify", backUp().file());
+            case BACKUP -> tested.runTool(BuildLauncher.KV_BACKUP, "verify", backUp().file());
             case BACKUP_OF_WIPED_MEMBER -> backUpWipedMember();
-            case STALLED_BACKUP -> StalledDownload.assertWritesContinue(any(), cluster.tls);
+            case STALLED_BACKUP -> StalledDownload.assertWritesContinue(randomRunningMember(), cluster.tls);
             case RESTORE -> restore(backUp());
             case RESTORE_OLDEST -> restore(backups.get(0));
             case RESTORE_REVISION -> restoreRevision();
@@ -56,42 +56,42 @@ final class Operator {
             case RESTORE_EACH -> restoreEach(backUp());
             case RESTORE_WITH_MEMBER_MISSING -> restoreWithMemberMissing();
             case ADD -> growTo(cluster.members.size() + 1);
-            case REMOVE -> remove();
-            case REPLACE -> replace();
+            case REMOVE -> removeMember();
+            case REPLACE -> replaceMember();
             case LOSE_DISK -> loseDisk();
             case FORCE_WITH_TOOL, FORCE_WITH_FLAG -> forceNewCluster(step == Step.FORCE_WITH_TOOL);
         }
         cluster.start(cluster.members);
         for (Member member : cluster.members) {
-            int supported = metric(member, "fairlead_supported_feature_level");
+            int supported = readGauge(member, "fairlead_supported_feature_level");
             await("feature level " + supported + " at " + member)
-                    .until(() -> metric(member, "fairlead_cluster_feature_level") == supported);
+                    .until(() -> readGauge(member, "fairlead_cluster_feature_level") == supported);
         }
-        check();
-        assertThat(cluster.running()).isEqualTo(cluster.members);
+        writeAndVerify();
+        assertThat(cluster.runningMembers()).isEqualTo(cluster.members);
     }
 
-    private void check() throws Exception {
-        applications.write(any());
+    private void writeAndVerify() throws Exception {
+        applications.writeBatch(randomRunningMember());
         cluster.assertAgreement();
         applications.verify();
     }
 
-    private Member any() {
-        List<Member> running = cluster.running();
+    private Member randomRunningMember() {
+        List<Member> running = cluster.runningMembers();
         return running.get(random.nextInt(running.size()));
     }
 
     private void bootstrap() throws Exception {
-        provideMachines();
+        createMissingMembers();
         cluster.start(cluster.members);
-        Applications.enableAuthentication(any());
+        ApiDataVerifier.enableAuthentication(randomRunningMember());
         for (Member member : cluster.members) {
             call(member, ANONYMOUS, "GET /readyz"); // After this linearizable read, the member accepts logins.
         }
     }
 
-    private void provideMachines() {
+    private void createMissingMembers() {
         while (cluster.members.size() < SIZE) {
             cluster.newMember();
         }
@@ -114,25 +114,25 @@ final class Operator {
         restoreEach(backUp());
         if (hasAlarm) {
             for (Member member : cluster.members) {
-                cluster.launch(member, Build.KV_SERVER, "--corrupt-check-time=3s");
+                cluster.launch(member, BuildLauncher.KV_SERVER, "--corrupt-check-time=3s");
             }
-            Member member = any();
+            Member member = randomRunningMember();
             await("the alarm").until(() -> Installation.alarms(member).contains("CORRUPT"));
         } else {
             cluster.start(cluster.members);
-            applications.write(any());
+            applications.writeBatch(randomRunningMember());
         }
         cluster.build = tested;
         for (Member member : cluster.members) {
             member.stop();
-            cluster.launch(member, Build.KV_SERVER);
+            cluster.launch(member, BuildLauncher.KV_SERVER);
             call(member, ANONYMOUS, "GET /readyz?exclude=data_corruption");
         }
     }
 
     private Backup backUp() throws Exception {
         String file = cluster.directory.resolve(backups.size() + ".db").toString();
-        Member member = any();
+        Member member = randomRunningMember();
         String[] save = {"--user=root:root", "snapshot", "save", file};
         boolean withKvctl = random.nextInt(3) == 0;
         await("a backup").ignoreExceptionsMatching(Operator::isTemporary).untilAsserted(() -> {
@@ -142,17 +142,17 @@ final class Operator {
                 etcdctl(member, save);
             }
         });
-        Backup backup = new Backup(file, applications.acknowledged());
+        Backup backup = new Backup(file, applications.acknowledgedBatches());
         backups.add(backup);
         return backup;
     }
 
     private void backUpWipedMember() throws Exception {
         growTo(SIZE);
-        Member member = any();
+        Member member = randomRunningMember();
         cluster.killAll();
-        member.wipe();
-        cluster.launch(member, Build.KV_SERVER);
+        member.wipeData();
+        cluster.launch(member, BuildLauncher.KV_SERVER);
         call(member, ANONYMOUS, "GET /version");
         Path file = cluster.directory.resolve("empty.db");
         assertThatIOException()
@@ -164,52 +164,53 @@ final class Operator {
     }
 
     private void restore(Backup backup, String... flags) throws Exception {
-        loseEverythingBut(backup);
+        wipeClusterForRestore(backup);
         runRestore(
-                Build.KV_BACKUP,
-                concat(flags, "restore", backup.file(), restored().toString()));
-        distribute();
+                BuildLauncher.KV_BACKUP,
+                concat(flags, "restore", backup.file(), restoreDirectory().toString()));
+        moveRestoredDataToMembers();
     }
 
     private void restoreRevision() throws Exception {
-        List<Batch> kept = applications.acknowledged();
-        var revision = json(any(), "POST /v3/kv/range {'key':'eA=='}").requiredAt("/header/revision");
-        applications.write(any());
+        List<Batch> kept = applications.acknowledgedBatches();
+        var revision = callForJson(randomRunningMember(), "POST /v3/kv/range {'key':'eA=='}")
+                .requiredAt("/header/revision");
+        applications.writeBatch(randomRunningMember());
         restore(new Backup(backUp().file(), kept), "--revision=" + revision.asText());
     }
 
     private void restoreAll(Backup backup) throws Exception {
-        loseEverythingBut(backup);
-        runRestore(Build.KVCTL, "snapshot", "restore", backup.file(), "--all=" + restored());
-        distribute();
+        wipeClusterForRestore(backup);
+        runRestore(BuildLauncher.KVCTL, "snapshot", "restore", backup.file(), "--all=" + restoreDirectory());
+        moveRestoredDataToMembers();
     }
 
     private void restoreEach(Backup backup) throws Exception {
-        loseEverythingBut(backup);
+        wipeClusterForRestore(backup);
         cluster.clusterToken = "restore-" + backups.size();
         for (Member member : cluster.members) {
             runRestore(
-                    Build.KVCTL,
+                    BuildLauncher.KVCTL,
                     "snapshot",
                     "restore",
                     backup.file(),
                     "--name=" + member,
-                    "--data-dir=" + member.data());
+                    "--data-dir=" + member.dataDirectory());
         }
     }
 
     private void restoreWithMemberMissing() throws Exception {
-        Member missing = any();
+        Member missing = randomRunningMember();
         restore(backUp());
-        cluster.start(cluster.except(missing));
-        check();
+        cluster.start(cluster.membersExcept(missing));
+        writeAndVerify();
     }
 
-    private void loseEverythingBut(Backup backup) throws Exception {
+    private void wipeClusterForRestore(Backup backup) throws Exception {
         cluster.killAll();
-        provideMachines();
+        createMissingMembers();
         for (Member member : cluster.members) {
-            member.wipe();
+            member.wipeData();
             Files.createDirectories(cluster.directory.resolve(member.name()));
         }
         applications.rewindTo(backup.batches());
@@ -219,18 +220,18 @@ final class Operator {
         String[] flags = {
             "--initial-cluster=" + cluster.initialCluster(), "--initial-cluster-token=" + cluster.clusterToken
         };
-        cluster.build.run(tool, concat(flags, arguments));
+        cluster.build.runTool(tool, concat(flags, arguments));
     }
 
-    private Path restored() {
+    private Path restoreDirectory() {
         return cluster.directory.resolve("restored");
     }
 
-    private void distribute() throws IOException {
+    private void moveRestoredDataToMembers() throws IOException {
         for (Member member : cluster.members) {
-            Files.move(restored().resolve(member.name()), member.data());
+            Files.move(restoreDirectory().resolve(member.name()), member.dataDirectory());
         }
-        Directories.delete(restored());
+        Directories.delete(restoreDirectory());
     }
 
     private void growTo(int size) throws Exception {
@@ -241,15 +242,15 @@ final class Operator {
         }
     }
 
-    private void remove() throws Exception {
+    private void removeMember() throws Exception {
         growTo(SIZE);
-        Member removed = any();
+        Member removed = randomRunningMember();
         cluster.members.remove(removed);
         changeMembers("remove", removed.name());
         await("the exit of " + removed).until(() -> !removed.isRunning());
     }
 
-    private void replace() throws Exception {
+    private void replaceMember() throws Exception {
         Member failed = loseDisk();
         cluster.members.remove(failed);
         Member added = cluster.newMember();
@@ -258,43 +259,46 @@ final class Operator {
 
     private Member loseDisk() throws Exception {
         growTo(SIZE);
-        Member member = any();
+        Member member = randomRunningMember();
         member.kill();
-        member.wipe();
-        applications.write(any());
+        member.wipeData();
+        applications.writeBatch(randomRunningMember());
         return member;
     }
 
     /** Forces a new cluster from one survivor. No write may be lost, because the survivor has applied all of them. */
     private void forceNewCluster(boolean withTool) throws Exception {
-        Member survivor = any();
+        Member survivor = randomRunningMember();
         List<String> lost = new ArrayList<>();
-        for (Member member : cluster.except(survivor)) {
-            var id = json(member, "POST /v3/maintenance/status {}").requiredAt("/header/member_id");
+        for (Member member : cluster.membersExcept(survivor)) {
+            var id = callForJson(member, "POST /v3/maintenance/status {}").requiredAt("/header/member_id");
             lost.add(Long.toHexString(Long.parseUnsignedLong(id.asText())));
         }
         cluster.killAll();
         if (withTool) {
-            tested.run(
-                    Build.FORCE_NEW_CLUSTER, survivor.data().toString(), "--lost=" + String.join(",", lost), "--yes");
+            tested.runTool(
+                    BuildLauncher.FORCE_NEW_CLUSTER,
+                    survivor.dataDirectory().toString(),
+                    "--lost=" + String.join(",", lost),
+                    "--yes");
         } else {
-            cluster.launch(survivor, Build.ETCD, "--force-new-cluster");
+            cluster.launch(survivor, BuildLauncher.ETCD, "--force-new-cluster");
             call(survivor, ANONYMOUS, "GET /readyz");
             survivor.stop();
         }
         cluster.start(List.of(survivor)); // The survivor's usual flags still list the lost members.
         cluster.members.retainAll(List.of(survivor));
-        check();
+        writeAndVerify();
         growTo(SIZE);
     }
 
     /** Runs {@code kvctl member} until the cluster has the members of the installation. */
     private void changeMembers(String... arguments) {
-        Member member = any();
+        Member member = randomRunningMember();
         await("member " + arguments[0])
                 .ignoreExceptionsMatching(Operator::isTemporary)
                 .untilAsserted(() -> {
-                    if (!cluster.isListedBy(member)) {
+                    if (!cluster.matchesMemberListOf(member)) {
                         kvctl(member, concat(arguments, "--user=root:root", "member"));
                     }
                 });
@@ -307,15 +311,15 @@ final class Operator {
     }
 
     private void kvctl(Member member, String... arguments) throws IOException, InterruptedException {
-        tested.run(Build.KVCTL, concat(connection(member), arguments));
+        tested.runTool(BuildLauncher.KVCTL, concat(connectionFlags(member), arguments));
     }
 
     /** Runs etcdctl, which unlike kvctl also sends its request to a member that has no leader. */
     private void etcdctl(Member member, String... arguments) throws IOException, InterruptedException {
-        Shell.run(concat(connection(member), concat(arguments, "etcdctl")));
+        Shell.run(concat(connectionFlags(member), concat(arguments, "etcdctl")));
     }
 
-    private String[] connection(Member member) {
+    private String[] connectionFlags(Member member) {
         return new String[] {
             "--endpoints=" + member.clientUrl(),
             "--cacert=" + cluster.tls.certificate(),

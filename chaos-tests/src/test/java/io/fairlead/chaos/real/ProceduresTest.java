@@ -24,11 +24,11 @@ class ProceduresTest {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String HOST = System.getProperty("procedures.host", LOOPBACK);
 
-    private final Map<Optional<Path>, Build> builds = new HashMap<>();
+    private final Map<Optional<Path>, BuildLauncher> builds = new HashMap<>();
 
     @TestFactory
     Stream<DynamicTest> members_agree_and_keep_data_and_credentials_after_each_step(@TempDir Path scratch) {
-        assumeTrue(Shell.lacks("openssl", "etcdctl").isEmpty(), "openssl or etcdctl is not installed");
+        assumeTrue(Shell.findMissingProgram("openssl", "etcdctl").isEmpty(), "openssl or etcdctl is not installed");
         return Stream.of(System.getProperty("procedures.seeds", "9").split(",", -1))
                 .map(range -> range.split("-", -1))
                 .flatMapToLong(
@@ -39,10 +39,10 @@ class ProceduresTest {
     private void run(long seed, Path scratch) throws Exception {
         List<Step> steps = Optional.ofNullable(System.getProperty("procedures.steps"))
                 .map(names -> Stream.of(names.split(",", -1)).map(Step::valueOf).toList())
-                .orElseGet(() -> Step.sequence(seed));
-        Build tested = build(
+                .orElseGet(() -> Step.sequenceForSeed(seed));
+        BuildLauncher tested = build(
                 Optional.ofNullable(System.getProperty("procedures.build")).map(Path::of), scratch);
-        Build first = switch (steps.get(0)) {
+        BuildLauncher first = switch (steps.get(0)) {
             case START_4C4A150 -> build(Optional.of(Release.LEVEL_1.jars()), scratch);
             case START_61E5D5B5 -> build(Optional.of(Release.LEVEL_2.jars()), scratch);
             default -> tested;
@@ -50,7 +50,7 @@ class ProceduresTest {
         Path directory = Files.createTempDirectory("procedures-" + seed + "-");
         Installation cluster = new Installation(directory, first, options(steps));
         int done = 0;
-        try (Applications applications = new Applications(cluster, HOST)) {
+        try (ApiDataVerifier applications = new ApiDataVerifier(cluster, HOST)) {
             Operator operator = new Operator(cluster, applications, tested, seed);
             for (Step step : steps) {
                 long start = System.nanoTime();
@@ -84,10 +84,10 @@ class ProceduresTest {
         return options;
     }
 
-    private Build build(Optional<Path> jars, Path scratch) throws IOException, InterruptedException {
-        Build build = builds.get(jars);
+    private BuildLauncher build(Optional<Path> jars, Path scratch) throws IOException, InterruptedException {
+        BuildLauncher build = builds.get(jars);
         if (build == null) {
-            build = new Build(jars, scratch.resolve("build" + builds.size()));
+            build = new BuildLauncher(jars, scratch.resolve("build" + builds.size()));
             builds.put(jars, build);
         }
         build.archiveClasses();

@@ -30,8 +30,8 @@ final class Requests {
 
     private Requests() {}
 
-    static ConditionFactory await(String what) {
-        return Awaitility.await(what)
+    static ConditionFactory await(String description) {
+        return Awaitility.await(description)
                 .atMost(TIMEOUT)
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
@@ -41,25 +41,28 @@ final class Requests {
 
     /** Sends a request as root. */
     static String call(Member member, String request) throws IOException, InterruptedException {
-        return call(member, request.contains(" /v3/") ? login(member, Cluster.ROOT) : password(Cluster.ROOT), request);
+        return call(
+                member,
+                request.contains(" /v3/") ? login(member, Cluster.ROOT) : basicAuthHeader(Cluster.ROOT),
+                request);
     }
 
     static String call(Member member, String authorization, String request) throws InterruptedException {
-        String what = request.substring(0, Math.min(request.length(), 120)) + " at " + member;
+        String description = request.substring(0, Math.min(request.length(), 120)) + " at " + member;
         Response response = send(member, authorization, request);
         if (response.status() >= 500) {
-            response = await(what)
+            response = await(description)
                     .failFast(member + " has exited", () -> !member.isRunning())
                     .until(() -> send(member, authorization, request), next -> next.status() < 500);
             if (response.body().toLowerCase(Locale.ROOT).contains("already exists")) {
                 return response.body(); // An attempt with an unknown outcome took effect.
             }
         }
-        assertThat(response.status()).as("%s: %s", what, response.body()).isLessThan(300);
+        assertThat(response.status()).as("%s: %s", description, response.body()).isLessThan(300);
         return response.body();
     }
 
-    static JsonNode json(Member member, String request) throws IOException, InterruptedException {
+    static JsonNode callForJson(Member member, String request) throws IOException, InterruptedException {
         return JSON.readTree(call(member, request));
     }
 
@@ -69,7 +72,7 @@ final class Requests {
         return JSON.readTree(call(member, ANONYMOUS, request)).path("token").asText();
     }
 
-    static String password(String user) {
+    static String basicAuthHeader(String user) {
         return "Basic " + base64(user + ":" + user);
     }
 
@@ -78,7 +81,7 @@ final class Requests {
     }
 
     /** The value of a gauge, or 0 if the member does not have it. */
-    static int metric(Member member, String name) throws InterruptedException {
+    static int readGauge(Member member, String name) throws InterruptedException {
         return call(member, ANONYMOUS, "GET /metrics")
                 .lines()
                 .filter(line -> line.startsWith(name + " "))

@@ -1,7 +1,7 @@
 package io.fairlead.chaos.real;
 
 import static io.fairlead.chaos.real.Requests.call;
-import static io.fairlead.chaos.real.Requests.json;
+import static io.fairlead.chaos.real.Requests.callForJson;
 import static io.fairlead.chaos.real.Requests.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +26,7 @@ final class StalledDownload {
     private StalledDownload() {}
 
     static void assertWritesContinue(Member member, Tls tls) throws Exception {
-        overwrite(member, QUOTA_BYTES / 3); // Makes the backup larger than the connection's buffers.
+        overwriteLargeValue(member, QUOTA_BYTES / 3); // Makes the backup larger than the connection's buffers.
         Vertx vertx = Vertx.vertx();
         try {
             HttpClient client = vertx.createHttpClient(new HttpClientOptions()
@@ -44,18 +44,18 @@ final class StalledDownload {
                     .await(Requests.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(response.statusCode()).isEqualTo(200);
             assertThat(response.getHeader("grpc-message")).isNull();
-            overwrite(member, QUOTA_BYTES + QUOTA_BYTES / 2);
+            overwriteLargeValue(member, QUOTA_BYTES + QUOTA_BYTES / 2);
             client.close().await();
         } finally {
             vertx.close().await();
         }
         // Compact the large values, which would slow down later steps.
         call(member, "DELETE /v1/kv/large");
-        var revision = json(member, "POST /v3/kv/put {'key':'eA=='}").requiredAt("/header/revision");
+        var revision = callForJson(member, "POST /v3/kv/put {'key':'eA=='}").requiredAt("/header/revision");
         call(member, "POST /v3/kv/compaction {'revision':" + revision + "}");
     }
 
-    private static void overwrite(Member member, int bytes) throws Exception {
+    private static void overwriteLargeValue(Member member, int bytes) throws Exception {
         for (int written = 0; written < bytes; written += VALUE_BYTES) {
             call(member, "PUT /v1/kv/large " + written + "x".repeat(VALUE_BYTES));
         }

@@ -37,7 +37,7 @@ enum Step {
      * Generates the steps for a seed. The initial steps rotate with the seed, so that any 15 consecutive seeds cover
      * every step.
      */
-    static List<Step> sequence(long seed) {
+    static List<Step> sequenceForSeed(long seed) {
         List<Step> steps = new ArrayList<>(
                 switch (Math.floorMod(seed, 8)) {
                     case 2 -> List.of(START_61E5D5B5, UPGRADE);

@@ -18,15 +18,15 @@ class TimelineTest {
     private final Timeline timeline = new Timeline(Duration.ofMillis(100));
 
     @BeforeEach
-    void record() {
-        call(880, 900, Outcome.OK);
-        call(950, 1_200, Outcome.UNKNOWN);
-        call(1_250, 1_300, Outcome.OK);
-        call(1_305, 1_310, Outcome.OK);
+    void recordFailover() {
+        recordCall(880, 900, Outcome.OK);
+        recordCall(950, 1_200, Outcome.UNKNOWN);
+        recordCall(1_250, 1_300, Outcome.OK);
+        recordCall(1_305, 1_310, Outcome.OK);
     }
 
-    private void call(long began, long ended, Outcome outcome) {
-        timeline.add(began * 1_000_000, ended * 1_000_000, outcome);
+    private void recordCall(long startedAt, long ended, Outcome outcome) {
+        timeline.recordCall(startedAt * 1_000_000, ended * 1_000_000, outcome);
     }
 
     private static Fault faultBetween(long fromMillis, long toMillis) {
@@ -39,7 +39,7 @@ class TimelineTest {
         timeline.recordMajority(2_000_000_000L, false);
         timeline.recordMajority(5_000_000_000L, true);
         timeline.recordMajority(5_100_000_000L, true);
-        call(5_200, 5_250, Outcome.OK);
+        recordCall(5_200, 5_250, Outcome.OK);
         return faultBetween(1_350, 4_000);
     }
 
@@ -64,23 +64,23 @@ class TimelineTest {
                         "outage with a majority available: in 2 of 2, median 400 ms, max 400 ms",
                         "outage without a majority (expected): in 1 of 2, median 3,600 ms, max 3,600 ms",
                         "linearizability: passed");
-        assertThat(new ExperimentPage("title", report).html())
+        assertThat(new ExperimentPage("title", report).renderHtml())
                 .contains("<td>400 ms</td><td>0 ms</td>", "<td>250 ms</td><td>3,600 ms</td>", "250 ms with a majority")
                 .containsOnlyOnce("<rect class=\"no-majority\"");
     }
 
     @Test
-    void a_fault_has_the_gap_that_it_falls_into() {
+    void outage_that_overlaps_a_fault_is_attributed_to_it() {
         assertThat(timeline.longestOutage(faultBetween(1_000, 2_000), true)).isEqualTo(Duration.ofMillis(400));
     }
 
     @Test
-    void what_clients_do_between_calls_is_no_gap() {
+    void short_pause_between_calls_is_not_an_outage() {
         assertThat(timeline.outagesDuring(faultBetween(1_301, 2_000))).isEmpty();
     }
 
     @Test
-    void calls_are_counted_when_they_end() {
+    void calls_are_counted_in_the_slice_in_which_they_complete() {
         assertThat(timeline.slices().get(9).count(Outcome.OK)).isOne();
         assertThat(timeline.slices().get(12).count(Outcome.UNKNOWN)).isOne();
         assertThat(timeline.count(Outcome.OK)).isEqualTo(3);

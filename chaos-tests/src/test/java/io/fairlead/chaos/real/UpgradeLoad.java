@@ -35,7 +35,7 @@ final class UpgradeLoad {
     private final Queue<String> instances = new ConcurrentLinkedQueue<>();
     private final Queue<String> documents = new ConcurrentLinkedQueue<>();
     private final Queue<String> znodes = new ConcurrentLinkedQueue<>();
-    private final Queue<String> faults = new ConcurrentLinkedQueue<>();
+    private final Queue<String> errors = new ConcurrentLinkedQueue<>();
 
     private interface Step {
         void run(int number) throws IOException, InterruptedException, KeeperException;
@@ -44,28 +44,29 @@ final class UpgradeLoad {
     UpgradeLoad(List<Member> members, String zooKeeperServers) throws Exception {
         this.members = members;
         for (int i = 0; i < FLEET; i++) {
-            ok(members.get(0), "PUT", SERVICES + "fleet/instances/" + i, "{'host':'192.0.2.1','ttlSeconds':60}");
+            sendExpectingSuccess(
+                    members.get(0), "PUT", SERVICES + "fleet/instances/" + i, "{'host':'192.0.2.1','ttlSeconds':60}");
         }
         zooKeeper = new ZooKeeper(zooKeeperServers, 40_000, event -> {});
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> zooKeeper.getState().isConnected());
         zooKeeper.create("/session", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        repeat(number -> {
-            if (send(next(), "POST", SERVICES + "fleet/instances/" + number % FLEET + "/heartbeat", "")
+        runPeriodically(number -> {
+            if (send(nextMember(), "POST", SERVICES + "fleet/instances/" + number % FLEET + "/heartbeat", "")
                             .statusCode()
                     == 404) {
-                faults.add("instance " + number % FLEET + " was dropped");
+                errors.add("instance " + number % FLEET + " was dropped");
             }
         });
-        repeat(number ->
+        runPeriodically(number ->
                 put(instances, SERVICES + "new/instances/" + number, "{'host':'192.0.2.1','ttlSeconds':3600}"));
-        repeat(number -> put(documents, "/config/v1/documents/d" + number + ".txt", "text " + number));
-        repeat(number ->
+        runPeriodically(number -> put(documents, "/config/v1/documents/d" + number + ".txt", "text " + number));
+        runPeriodically(number ->
                 znodes.add(zooKeeper.create("/n" + number, new byte[1], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
     }
 
-    private void repeat(Step step) {
+    private void runPeriodically(Step step) {
         AtomicInteger numbers = new AtomicInteger();
         var unused = threads.scheduleWithFixedDelay(
                 () -> {
@@ -76,7 +77,7 @@ final class UpgradeLoad {
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     } catch (KeeperException | RuntimeException e) {
-                        faults.add(e.toString());
+                        errors.add(e.toString());
                     }
                 },
                 0,
@@ -84,16 +85,16 @@ final class UpgradeLoad {
                 TimeUnit.MILLISECONDS);
     }
 
-    private Member next() {
+    private Member nextMember() {
         return members.get(turn.getAndIncrement() % members.size());
     }
 
     private void put(Queue<String> acknowledged, String path, String body) throws IOException, InterruptedException {
-        HttpResponse<String> response = send(next(), "PUT", path, body);
+        HttpResponse<String> response = send(nextMember(), "PUT", path, body);
         if (response.statusCode() < 300) {
             acknowledged.add(path);
         } else if (response.statusCode() < 500) {
-            faults.add(path + ": " + response.body());
+            errors.add(path + ": " + response.body());
         }
     }
 
@@ -103,24 +104,25 @@ final class UpgradeLoad {
             int wanted = acknowledged.size() + 3;
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
-                    .until(() -> acknowledged.size() >= wanted || !faults.isEmpty());
+                    .until(() -> acknowledged.size() >= wanted || !errors.isEmpty());
         }
-        assertThat(faults).isEmpty();
+        assertThat(errors).isEmpty();
     }
 
     /** Stops the clients, and asserts that every member has everything that was acknowledged. */
     void stopAndVerify() throws Exception {
         threads.shutdown();
         assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(faults).isEmpty();
+        assertThat(errors).isEmpty();
         for (Member member : members) {
-            assertThat(ok(member, "GET", SERVICES + "fleet?consistent", "").split("\"available\":true", -1))
+            assertThat(sendExpectingSuccess(member, "GET", SERVICES + "fleet?consistent", "")
+                            .split("\"available\":true", -1))
                     .hasSize(FLEET + 1);
-            String registered = ok(member, "GET", SERVICES + "new?consistent", "");
+            String registered = sendExpectingSuccess(member, "GET", SERVICES + "new?consistent", "");
             instances.forEach(path ->
                     assertThat(registered).contains("\"id\":\"" + path.substring(path.lastIndexOf('/') + 1) + "\""));
             for (String path : documents) {
-                ok(member, "GET", path, "");
+                sendExpectingSuccess(member, "GET", path, "");
             }
         }
         assertThat(zooKeeper.getChildren("/", false).stream().map(name -> "/" + name))
@@ -134,7 +136,8 @@ final class UpgradeLoad {
     }
 
     /** Sends a request that must succeed. JSON is written with single quotes. */
-    static String ok(Member member, String method, String path, String body) throws IOException, InterruptedException {
+    static String sendExpectingSuccess(Member member, String method, String path, String body)
+            throws IOException, InterruptedException {
         HttpResponse<String> response = send(member, method, path, body);
         assertThat(response.statusCode())
                 .as("%s %s at %s: %s", method, path, member, response.body())

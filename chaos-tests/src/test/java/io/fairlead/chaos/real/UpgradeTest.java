@@ -23,47 +23,48 @@ class UpgradeTest {
     private static final Path RELEASED = Path.of(System.getProperty("released", "target/released"));
 
     private static final Duration DURATION = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @BeforeEach
-    void needsTheReleasedBuild() {
+    void assumeReleasedBuildExists() {
         assumeTrue(
                 Files.isDirectory(RELEASED),
                 () -> RELEASED + " has no jars: .ci/fixtures makes them where the history has the released commit");
     }
 
     @Test
-    void members_are_upgraded_one_after_the_other_and_clients_see_what_can_be() throws Exception {
+    void rolling_upgrade_preserves_linearizability() throws Exception {
         long seed = Long.getLong("seed", 1);
         Report report = new Experiment(
                         plan(seed), Workloads.REGISTER.create(), Map.of("upgrade", Nemeses.UPGRADE.create()))
                 .run();
 
-        assertThat(report.isRight())
+        assertThat(report.allChecksPassed())
                 .as("-Dseed=%d%n%skept %s", seed, ExperimentSummary.of(report), report.directory())
                 .isTrue();
     }
 
-    private static Plan plan(long seed) {
-        return new Plan(3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, DURATION, seed);
+    private static ExperimentPlan plan(long seed) {
+        return new ExperimentPlan(3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, DURATION, seed);
     }
 
     /** An upgraded store contains data that the released build cannot read. */
     @Test
-    void one_that_was_upgraded_does_not_go_back_says_why_and_loses_nothing(@TempDir Path directory) throws Exception {
+    void downgraded_member_refuses_to_start_and_works_again_with_the_new_build(@TempDir Path directory)
+            throws Exception {
         try (Cluster cluster = new Cluster(directory, plan(1))) {
             cluster.startAll();
             cluster.awaitServing();
             Member member = cluster.members().get(0);
             for (Program build : List.of(Program.ofThisBuild(), Program.ofBuild(RELEASED), Program.ofThisBuild())) {
                 member.stop();
-                member.runs(build);
+                member.setProgram(build);
                 member.start();
-                Condition isDecided = () -> member.isServing() || !member.isRunning();
-                assertThat(isDecided.holdsWithin(PATIENCE)).isTrue();
+                Condition isServingOrExited = () -> member.isServing() || !member.isRunning();
+                assertThat(isServingOrExited.awaitTrue(TIMEOUT)).isTrue();
                 assertThat(member.isRunning()).isEqualTo(!build.equals(Program.ofBuild(RELEASED)));
             }
-            assertThat(Files.readString(member.log())).contains("the store cannot be opened");
+            assertThat(Files.readString(member.logFile())).contains("the store cannot be opened");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.Run.MILLIS;
-import static io.fairlead.chaos.registry.Run.SECONDS;
+import static io.fairlead.chaos.registry.RunContext.MILLIS;
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,43 +21,45 @@ import org.junit.jupiter.api.Test;
 /** A member that handles a request before it has applied the entry that raises the feature level. */
 class LaggingMemberTest {
     @Test
-    void a_weight_that_is_set_after_the_upgrade_survives_a_re_registration() throws IOException {
+    void weight_that_is_set_after_the_upgrade_survives_a_re_registration() throws IOException {
         try (Servers servers = new Servers(1)) {
             RaftConfig config =
                     RaftConfig.builder().electionTimeout(Duration.ofSeconds(1)).build();
             SimCluster<KvResult> cluster = new SimCluster<>(1, config, 3, 0, 0, servers::restart);
-            Run run = new Run(cluster, 0);
-            Clients clients =
-                    new Clients(run, new HttpCalls(run, servers), new Fleet(run), new Stability(run, List.of()));
-            Api.Identity who = Api.NATIVE.identity("orders", 1, "10.0.0.1", 80);
-            OperatorSettings unchecked = new OperatorSettings(clients, who);
-            unchecked.deregistering(false);
-            clients.fleet().add(who.id(), new HeartbeatChecker(clients, who.id(), 0, 0, who::id, unchecked));
-            servers.attach(run, clients.fleet());
+            RunContext run = new RunContext(cluster, 0);
+            ClientContext clients = new ClientContext(
+                    run, new HttpCalls(run, servers), new InstanceTracker(run), new StabilityTracker(run, List.of()));
+            Api.Identity identity = Api.NATIVE.identity("orders", 1, "10.0.0.1", 80);
+            OperatorSettings unchecked = new OperatorSettings(clients, identity);
+            unchecked.onDeregistrationSent(false);
+            clients.instanceTracker()
+                    .add(identity.id(), new HeartbeatChecker(clients, identity.id(), 0, 0, identity::id, unchecked));
+            servers.attach(run, clients.instanceTracker());
             List<Response> responses = new ArrayList<>();
             cluster.startAll();
-            run.after(5 * SECONDS, () -> clients.calls().send(Api.NATIVE.register(who, 0), responses::add));
+            run.schedule(5 * SECONDS, () -> clients.calls().send(Api.NATIVE.register(identity, 0), responses::add));
             cluster.runUntil(6 * SECONDS);
             int leader = (int) cluster.leader().orElseThrow().id() - 1;
-            SimulatedServer follower = servers.running().get((leader + 1) % 3);
+            SimulatedServer follower = servers.runningServers().get((leader + 1) % 3);
 
             requireNonNull(cluster.member(follower.id()).workers()).pauseUntil(run.now() + 300 * MILLIS);
             RaiseFeatureLevelRequest raise = RaiseFeatureLevelRequest.newBuilder()
                     .setLevel(FeatureLevel.ATOMIC_WRITES)
                     .build();
-            var unused = servers.running()
+            var unused = servers.runningServers()
                     .get(leader)
                     .replica()
                     .write(Caller.SERVER, KvCommand.Kind.RAISE_FEATURE_LEVEL, raise);
             cluster.runUntil(run.now() + 100 * MILLIS);
             assertThat(run.hasAtomicWrites()).isTrue();
-            clients.calls().send(follower, new Request("PATCH", who.nativePath(), "{'weight':7}"), responses::add);
-            run.after(SECONDS, () -> clients.calls().send(Api.NATIVE.register(who, 0), responses::add));
+            clients.calls().send(follower, new Request("PATCH", identity.nativePath(), "{'weight':7}"), responses::add);
+            run.schedule(SECONDS, () -> clients.calls().send(Api.NATIVE.register(identity, 0), responses::add));
             cluster.runUntil(8 * SECONDS);
 
             assertThat(cluster.failure()).isEmpty();
             assertThat(responses).hasSize(3).allMatch(Response::isOk);
-            assertThat(requireNonNull(clients.fleet().record(who.id())).weight())
+            assertThat(requireNonNull(clients.instanceTracker().committedRecord(identity.id()))
+                            .weight())
                     .isEqualTo(7);
         }
     }

@@ -32,7 +32,7 @@ class RegistrySimulationTest {
     }
 
     @Test
-    void a_fault_that_is_not_simulated_is_rejected() {
+    void fault_that_is_not_simulated_is_rejected() {
         Scenario.Limits limits = new Scenario.Limits(3, 3, Set.of(FaultKind.DISK_WIPE));
 
         assertThatThrownBy(() -> RegistrySimulation.scenario(0, limits))

@@ -18,12 +18,12 @@ class HistoryPageTest {
     private final List<Operation<Input, Output>> calls = new ArrayList<>();
 
     @Test
-    void shows_every_call_and_the_order_up_to_the_wrong_answer() {
-        call(1, Input.put(0, 7), 1, 0, 5);
-        call(2, Input.get(0), 7, 3, 6);
-        call(3, Input.get(0), 0, 7, 8);
+    void report_shows_all_calls_and_valid_order_up_to_the_violation() {
+        addCall(1, Input.put(0, 7), 1, 0, 5);
+        addCall(2, Input.get(0), 7, 3, 6);
+        addCall(3, Input.get(0), 0, 7, 8);
 
-        String page = page();
+        String page = renderPage();
 
         assertThat(page.split("<rect class=\"wrong\"", -1)).hasSize(2);
         assertThat(page.split("<rect ", -1)).hasSize(4);
@@ -32,13 +32,13 @@ class HistoryPageTest {
     }
 
     @Test
-    void of_a_long_history_shows_what_came_before_the_wrong_answer() {
+    void report_of_long_history_shows_only_calls_just_before_the_violation() {
         for (long i = 1; i <= 5_000; i++) {
-            call(1, Input.put(0, i), 1, 2 * i, 2 * i + 1);
+            addCall(1, Input.put(0, i), 1, 2 * i, 2 * i + 1);
         }
-        call(2, Input.get(0), 2_999, 6_002, 6_003);
+        addCall(2, Input.get(0), 2_999, 6_002, 6_003);
 
-        String page = page();
+        String page = renderPage();
 
         assertThat(page.length()).isLessThan(200_000);
         assertThat(page)
@@ -46,15 +46,15 @@ class HistoryPageTest {
                 .doesNotContain("put(0, 2000)", "put(0, 4000)");
     }
 
-    private void call(long process, Input input, long answer, long from, long to) {
-        calls.add(new Operation<>(process, input, new Output(answer), Outcome.OK, from, to));
+    private void addCall(long process, Input input, long response, long from, long to) {
+        calls.add(new Operation<>(process, input, new Output(response), Outcome.OK, from, to));
     }
 
-    private String page() {
+    private String renderPage() {
         Verdict verdict = new LinearizabilityChecker<>(new KvModel()).check(calls);
-        WrongHistory wrong = verdict instanceof Verdict.NotLinearizable not
-                ? not.evidence().orElseThrow()
+        WrongHistory evidence = verdict instanceof Verdict.NotLinearizable violation
+                ? violation.evidence().orElseThrow()
                 : new WrongHistory(List.of(), List.of(), calls.get(0));
-        return new HistoryPage("stale", wrong).html();
+        return new HistoryPage("stale", evidence).renderHtml();
     }
 }

@@ -20,19 +20,20 @@ class SpaceTimePageTest {
     private final Scheduler scheduler = new Scheduler(1);
     private final Trace trace = new Trace(scheduler, 100);
 
-    private void at(long micros, Runnable happening) {
-        scheduler.at(micros * 1000, 0, happening);
+    private void scheduleAtMicros(long micros, Runnable event) {
+        scheduler.scheduleAt(micros * 1000, 0, event);
     }
 
-    private Document page(Fault... faults) throws Exception {
+    private Document renderPage(Fault... faults) throws Exception {
         scheduler.runUntil(1_000_000_000);
-        String html =
-                new SpaceTimePage("X1 <a> & b: wrong\nmore", List.of(1L, 2L), trace.last(100), List.of(faults)).html();
+        String html = new SpaceTimePage(
+                        "X1 <a> & b: wrong\nmore", List.of(1L, 2L), trace.lastEvents(100), List.of(faults))
+                .renderHtml();
         String xml = html.replace("<!DOCTYPE html>", "").replace("<meta charset=\"utf-8\">", "");
         return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(xml)));
     }
 
-    private static List<Element> all(Document page, String tag, String style) {
+    private static List<Element> findElements(Document page, String tag, String style) {
         NodeList found = page.getElementsByTagName(tag);
         return java.util.stream.IntStream.range(0, found.getLength())
                 .mapToObj(i -> (Element) found.item(i))
@@ -40,76 +41,78 @@ class SpaceTimePageTest {
                 .toList();
     }
 
-    private static double number(Element element, String name) {
+    private static double numericAttribute(Element element, String name) {
         return Double.parseDouble(element.getAttribute(name));
     }
 
     @Test
-    void the_title_is_what_went_wrong() throws Exception {
-        Document page = page();
+    void page_title_is_first_line_of_failure_message() throws Exception {
+        Document page = renderPage();
         assertThat(page.getElementsByTagName("title").item(0).getTextContent()).isEqualTo("X1 <a> & b: wrong");
         assertThat(page.getElementsByTagName("pre").item(0).getTextContent()).isEqualTo("X1 <a> & b: wrong\nmore");
     }
 
     @Test
-    void every_happening_has_a_line_of_text_in_order() throws Exception {
-        at(10, () -> trace.add(1, "does", "this & that"));
-        at(20, () -> trace.add(0, "FAILED:", "all"));
-        Document page = page();
+    void trace_events_are_listed_in_order() throws Exception {
+        scheduleAtMicros(10, () -> trace.add(1, "does", "this & that"));
+        scheduleAtMicros(20, () -> trace.add(0, "FAILED:", "all"));
+        Document page = renderPage();
         NodeList lines = page.getElementsByTagName("li");
         assertThat(lines.getLength()).isEqualTo(2);
         assertThat(lines.item(0).getTextContent()).isEqualTo("     0.000010s n1   does this & that");
-        assertThat(all(page, "li", "bad"))
+        assertThat(findElements(page, "li", "bad"))
                 .singleElement()
                 .satisfies(line -> assertThat(line.getTextContent()).contains("FAILED: all"));
     }
 
     @Test
-    void a_message_is_an_arrow_from_where_and_when_it_was_sent() throws Exception {
-        at(10, () -> trace.add(1, "sends", null));
-        at(30, () -> trace.arrives(2, 20_000, "gets", new TimeoutNow(1, 2, 7)));
-        Element arrow = all(page(), "line", "gets").get(0);
-        assertThat(number(arrow, "x1")).isLessThan(number(arrow, "x2"));
-        assertThat(number(arrow, "y2") - number(arrow, "y1")).isEqualTo(8); // Sent half-way between two rows.
+    void delivered_message_is_drawn_as_arrow_from_sender_at_send_time() throws Exception {
+        scheduleAtMicros(10, () -> trace.add(1, "sends", null));
+        scheduleAtMicros(30, () -> trace.recordArrival(2, 20_000, "gets", new TimeoutNow(1, 2, 7)));
+        Element arrow = findElements(renderPage(), "line", "gets").get(0);
+        assertThat(numericAttribute(arrow, "x1")).isLessThan(numericAttribute(arrow, "x2"));
+        assertThat(numericAttribute(arrow, "y2") - numericAttribute(arrow, "y1"))
+                .isEqualTo(8); // Sent half-way between two rows.
         assertThat(arrow.getTextContent()).contains("TimeoutNow").contains("term=7");
     }
 
     @Test
-    void a_lost_message_does_not_get_to_the_other_lane() throws Exception {
-        at(10, () -> trace.add(2, "lost", new TimeoutNow(2, 1, 7)));
-        at(20, () -> trace.arrives(1, 12_000, "misses", new TimeoutNow(2, 1, 8)));
-        Document page = page();
-        Element stub = all(page, "line", "lost").get(0);
-        Element missed = all(page, "line", "misses").get(0);
-        assertThat(number(stub, "x2")).isStrictlyBetween(number(missed, "x2"), number(stub, "x1"));
+    void lost_message_line_stops_before_receiver_lane() throws Exception {
+        scheduleAtMicros(10, () -> trace.add(2, "lost", new TimeoutNow(2, 1, 7)));
+        scheduleAtMicros(20, () -> trace.recordArrival(1, 12_000, "misses", new TimeoutNow(2, 1, 8)));
+        Document page = renderPage();
+        Element stub = findElements(page, "line", "lost").get(0);
+        Element missed = findElements(page, "line", "misses").get(0);
+        assertThat(numericAttribute(stub, "x2"))
+                .isStrictlyBetween(numericAttribute(missed, "x2"), numericAttribute(stub, "x1"));
         assertThat(missed.getAttribute("marker-end")).isEmpty();
     }
 
     @Test
-    void lanes_tell_roles_and_deaths() throws Exception {
-        at(10, () -> trace.becomes(1, Trace.State.UP, "starts", null));
-        at(20, () -> trace.becomes(1, Trace.State.LEADER, "leads", null));
-        at(30, () -> trace.becomes(1, Trace.State.DOWN, "CRASHES:", "why"));
-        at(40, () -> trace.add(2, "looks on", null));
-        Document page = page();
+    void member_lanes_show_roles_and_crashes() throws Exception {
+        scheduleAtMicros(10, () -> trace.recordStateChange(1, Trace.State.UP, "starts", null));
+        scheduleAtMicros(20, () -> trace.recordStateChange(1, Trace.State.LEADER, "leads", null));
+        scheduleAtMicros(30, () -> trace.recordStateChange(1, Trace.State.DOWN, "CRASHES:", "why"));
+        scheduleAtMicros(40, () -> trace.add(2, "looks on", null));
+        Document page = renderPage();
         // The member is down before its start and after its crash.
-        assertThat(all(page, "line", "lane DOWN")).hasSize(2);
-        Element leads = all(page, "line", "lane LEADER").get(0);
-        Element up = all(page, "line", "lane UP").get(0);
-        assertThat(number(up, "y2")).isEqualTo(number(leads, "y1"));
-        assertThat(all(page, "line", "lane SAME"))
+        assertThat(findElements(page, "line", "lane DOWN")).hasSize(2);
+        Element leads = findElements(page, "line", "lane LEADER").get(0);
+        Element up = findElements(page, "line", "lane UP").get(0);
+        assertThat(numericAttribute(up, "y2")).isEqualTo(numericAttribute(leads, "y1"));
+        assertThat(findElements(page, "line", "lane SAME"))
                 .singleElement()
                 .satisfies(lane -> assertThat(lane.getTextContent()).isEqualTo("n2 SAME"));
     }
 
     @Test
-    void only_faults_that_were_going_on_have_a_bar() throws Exception {
-        at(1000, () -> trace.add(1, "does", null));
-        at(2000, () -> trace.add(1, "does", null));
+    void only_faults_that_overlap_the_trace_are_drawn() throws Exception {
+        scheduleAtMicros(1000, () -> trace.add(1, "does", null));
+        scheduleAtMicros(2000, () -> trace.add(1, "does", null));
         Fault over = new Fault(0, FaultKind.PROC_PAUSE, 0, 900_000, 1);
         Fault during = new Fault(1, FaultKind.PART_SPLIT, 500_000, 1_000_000, 2);
         Fault later = new Fault(2, FaultKind.NET_CLOG, 3_000_000, 1, 3);
-        assertThat(all(page(over, during, later), "rect", "fault"))
+        assertThat(findElements(renderPage(over, during, later), "rect", "fault"))
                 .singleElement()
                 .satisfies(bar -> assertThat(bar.getTextContent()).contains("part.split"));
     }

@@ -29,7 +29,7 @@ class SessionSimulationTest {
     }
 
     @Test
-    void seeds_that_nobody_has_seen_hold_as_well() {
+    void new_random_seeds_pass() {
         long start = FreshSeeds.start();
         System.out.printf("simulating sessions from a fresh seed on: -Dsessions.start=%d%n", start);
         runAll(start, FRESH_SEEDS);
@@ -62,15 +62,15 @@ class SessionSimulationTest {
                 2_000_100_397,
                 2_000_105_507
             })
-    void seeds_that_once_failed_hold(long seed) {
-        runAndRepeat(seed);
+    void previously_failing_seeds_pass(long seed) {
+        runTwiceAndCompare(seed);
     }
 
     private static void runAll(long start, int seeds) {
-        LongStream.range(start, start + seeds).parallel().forEach(SessionSimulationTest::runAndRepeat);
+        LongStream.range(start, start + seeds).parallel().forEach(SessionSimulationTest::runTwiceAndCompare);
     }
 
-    private static void runAndRepeat(long seed) {
+    private static void runTwiceAndCompare(long seed) {
         SimulationResult first = SessionSimulation.run(Scenario.of(seed), false);
         assertThat(first.failure().map(FailureReport::text).orElse(""))
                 .as("seed %d, with sessions", seed)

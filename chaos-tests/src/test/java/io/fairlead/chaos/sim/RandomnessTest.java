@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RandomnessTest {
     @Test
-    void a_seed_means_the_same_for_ever() {
+    void seed_produces_a_fixed_sequence() {
         Randomness random = Randomness.of(1, "network");
 
         assertThat(List.of(random.next(), random.next(), random.next()))
@@ -16,7 +16,7 @@ class RandomnessTest {
     }
 
     @Test
-    void every_concern_and_every_entity_has_a_stream_of_its_own() {
+    void each_purpose_and_entity_has_a_different_random_stream() {
         List<Long> firsts = new ArrayList<>();
         for (String concern : List.of("network", "disk", "faults")) {
             for (long entity = 0; entity < 3; entity++) {
@@ -28,7 +28,7 @@ class RandomnessTest {
     }
 
     @Test
-    void numbers_below_a_bound_are_all_alike() {
+    void bounded_numbers_are_uniformly_distributed() {
         Randomness random = Randomness.of(2, "test");
         int[] counts = new int[10];
         for (int i = 0; i < 100_000; i++) {
@@ -41,7 +41,7 @@ class RandomnessTest {
     }
 
     @Test
-    void a_log_uniform_number_stays_within_its_bounds() {
+    void log_uniform_number_stays_within_its_bounds() {
         Randomness random = Randomness.of(3, "test");
         for (int i = 0; i < 10_000; i++) {
             assertThat(random.logUniform(5, 5_000)).isBetween(5L, 5_000L);

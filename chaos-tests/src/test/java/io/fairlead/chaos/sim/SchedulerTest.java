@@ -8,10 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SchedulerTest {
-    private final List<Integer> happened = new ArrayList<>();
+    private final List<Integer> executed = new ArrayList<>();
 
     @Test
-    void events_happen_in_the_order_of_their_times() {
+    void events_run_in_time_order() {
         Scheduler scheduler = new Scheduler(1);
         Randomness random = Randomness.of(1, "test");
         List<Integer> times = new ArrayList<>();
@@ -19,56 +19,56 @@ class SchedulerTest {
             times.add(i);
         }
         random.shuffle(times);
-        times.forEach(time -> scheduler.at(time, 0, () -> happened.add(time)));
+        times.forEach(time -> scheduler.scheduleAt(time, 0, () -> executed.add(time)));
 
         scheduler.runUntil(5_000);
 
-        assertThat(happened).isSorted().hasSize(2_000);
+        assertThat(executed).isSorted().hasSize(2_000);
         assertThat(scheduler.now()).isEqualTo(5_000);
     }
 
     @Test
-    void the_seed_chooses_the_order_of_events_at_one_instant() {
+    void seed_determines_the_order_of_simultaneous_events() {
         List<List<Integer>> orders = new ArrayList<>();
         for (int seed = 0; seed < 20; seed++) {
-            happened.clear();
+            executed.clear();
             Scheduler scheduler = new Scheduler(seed);
             for (int i = 0; i < 5; i++) {
                 int event = i;
-                scheduler.at(7, 0, () -> happened.add(event));
+                scheduler.scheduleAt(7, 0, () -> executed.add(event));
             }
             scheduler.runUntil(7);
-            orders.add(List.copyOf(happened));
+            orders.add(List.copyOf(executed));
         }
 
         assertThat(orders.stream().distinct().count()).isGreaterThan(10);
     }
 
     @Test
-    void a_cancelled_event_does_not_happen() {
+    void cancelled_event_does_not_run() {
         Scheduler scheduler = new Scheduler(1);
-        Worker.Timer timer = scheduler.at(7, 0, () -> happened.add(1));
+        Worker.Timer timer = scheduler.scheduleAt(7, 0, () -> executed.add(1));
         timer.cancel();
 
         scheduler.runUntil(10);
 
-        assertThat(happened).isEmpty();
-        assertThat(scheduler.executed()).isZero();
+        assertThat(executed).isEmpty();
+        assertThat(scheduler.executedEvents()).isZero();
     }
 
     @Test
-    void the_hash_tells_runs_apart() {
-        Scheduler one = new Scheduler(1);
+    void hash_is_equal_for_identical_runs_and_differs_otherwise() {
+        Scheduler first = new Scheduler(1);
         Scheduler other = new Scheduler(1);
         Scheduler different = new Scheduler(1);
-        one.at(1, 5, () -> {});
-        other.at(1, 5, () -> {});
-        different.at(2, 5, () -> {});
+        first.scheduleAt(1, 5, () -> {});
+        other.scheduleAt(1, 5, () -> {});
+        different.scheduleAt(2, 5, () -> {});
 
-        one.runUntil(10);
+        first.runUntil(10);
         other.runUntil(10);
         different.runUntil(10);
 
-        assertThat(one.hash()).isEqualTo(other.hash()).isNotEqualTo(different.hash());
+        assertThat(first.hash()).isEqualTo(other.hash()).isNotEqualTo(different.hash());
     }
 }

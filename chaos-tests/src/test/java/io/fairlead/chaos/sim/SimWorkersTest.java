@@ -14,16 +14,16 @@ class SimWorkersTest {
     private final List<Throwable> uncaught = new ArrayList<>();
     private final SimWorkers workers =
             new SimWorkers(1, scheduler, tasks, clock, Randomness.of(1, "workers"), uncaught::add);
-    private final List<String> happened = new ArrayList<>();
+    private final List<String> executed = new ArrayList<>();
 
     @Test
-    void tasks_run_one_after_the_other_and_take_time() {
+    void tasks_run_sequentially_and_consume_virtual_time() {
         Worker worker = workers.start("loop");
         List<Long> times = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             worker.execute(() -> {
                 assertThat(worker.isCurrent()).isTrue();
-                tasks.use(1_000_000);
+                tasks.consumeTime(1_000_000);
                 times.add(scheduler.now());
             });
         }
@@ -36,9 +36,9 @@ class SimWorkersTest {
     }
 
     @Test
-    void a_task_runs_when_what_its_worker_waits_for_is_over() {
+    void task_is_delayed_by_the_io_wait_of_its_worker() {
         List<Long> times = new ArrayList<>();
-        workers.waiting(name -> name.equals("log") ? 5_000_000 : 0);
+        workers.setIoWait(name -> name.equals("log") ? 5_000_000 : 0);
         workers.start("log").execute(() -> times.add(scheduler.now()));
         workers.start("loop").execute(() -> times.add(scheduler.now()));
 
@@ -49,7 +49,7 @@ class SimWorkersTest {
     }
 
     @Test
-    void a_timer_follows_the_members_own_clock() {
+    void timer_uses_the_local_clock_of_the_member() {
         List<Long> times = new ArrayList<>();
         workers.start("loop").schedule(1_000_000, () -> times.add(scheduler.now()));
 
@@ -60,20 +60,20 @@ class SimWorkersTest {
     }
 
     @Test
-    void a_killed_member_does_nothing_more() {
+    void killed_member_runs_no_tasks_or_timers() {
         Worker worker = workers.start("loop");
-        worker.execute(() -> happened.add("task"));
-        worker.schedule(1_000, () -> happened.add("timer"));
+        worker.execute(() -> executed.add("task"));
+        worker.schedule(1_000, () -> executed.add("timer"));
 
         workers.kill();
-        worker.execute(() -> happened.add("late task"));
+        worker.execute(() -> executed.add("late task"));
         scheduler.runUntil(1_000_000);
 
-        assertThat(happened).isEmpty();
+        assertThat(executed).isEmpty();
     }
 
     @Test
-    void a_paused_member_does_everything_later() {
+    void paused_member_runs_its_tasks_after_the_pause() {
         Worker worker = workers.start("loop");
         List<Long> times = new ArrayList<>();
         worker.execute(() -> times.add(scheduler.now()));
@@ -85,16 +85,16 @@ class SimWorkersTest {
     }
 
     @Test
-    void what_a_task_throws_is_reported_and_the_next_one_runs() {
+    void task_exception_is_reported_and_the_next_task_runs() {
         Worker worker = workers.start("loop");
         worker.execute(() -> {
             throw new IllegalStateException("on purpose");
         });
-        worker.execute(() -> happened.add("next"));
+        worker.execute(() -> executed.add("next"));
 
         scheduler.runUntil(1_000_000);
 
         assertThat(uncaught).hasSize(1);
-        assertThat(happened).containsExactly("next");
+        assertThat(executed).containsExactly("next");
     }
 }

@@ -39,8 +39,8 @@ class SnapshotsOnSimDiskTest {
     }
 
     @Test
-    void a_name_that_a_killed_process_left_is_made_durable_before_it_is_trusted() throws IOException {
-        for (int tried = 0; tried < 20; tried++) {
+    void snapshot_found_after_a_process_kill_survives_a_later_power_loss() throws IOException {
+        for (int attempt = 0; attempt < 20; attempt++) {
             disk.wipe();
             SimDisk.Hook diesAtTheEnd = (operation, path, bytes) -> {
                 if (operation == SimDisk.Operation.SYNC_DIRECTORY
@@ -58,30 +58,30 @@ class SnapshotsOnSimDiskTest {
     }
 
     @Test
-    void what_a_failed_sync_left_is_fetched_again() throws IOException {
+    void snapshot_is_fetched_again_after_a_failed_sync() throws IOException {
         SimDisk.Hook failsOnce = new SimDisk.Hook() {
             private boolean failed;
 
             @Override
-            public void before(SimDisk.Operation operation, String path, int bytes) throws IOException {
+            public void beforeOperation(SimDisk.Operation operation, String path, int bytes) throws IOException {
                 if (operation == SimDisk.Operation.SYNC && !failed) {
                     failed = true;
                     throw new IOException("Input/output error");
                 }
             }
         };
-        whatFailedOnceIsFetchedAgain(failsOnce, false);
+        assertRefetchSucceeds(failsOnce, false);
     }
 
     @Test
-    void what_a_failed_sync_left_is_fetched_again_though_it_could_not_be_deleted() throws IOException {
+    void snapshot_is_fetched_again_after_a_failed_sync_and_a_failed_delete() throws IOException {
         for (boolean killed : new boolean[] {false, true}) {
             disk.wipe();
             SimDisk.Hook failsForAWhile = new SimDisk.Hook() {
                 private int failures;
 
                 @Override
-                public void before(SimDisk.Operation operation, String path, int bytes) throws IOException {
+                public void beforeOperation(SimDisk.Operation operation, String path, int bytes) throws IOException {
                     boolean begins = failures > 0 || operation == SimDisk.Operation.SYNC;
                     if (begins && failures < 2 && path.endsWith(".part")) {
                         failures++;
@@ -89,16 +89,16 @@ class SnapshotsOnSimDiskTest {
                     }
                 }
             };
-            whatFailedOnceIsFetchedAgain(failsForAWhile, killed);
+            assertRefetchSucceeds(failsForAWhile, killed);
         }
     }
 
     @Test
-    void what_is_noted_of_one_file_says_nothing_of_the_next_one_of_that_name() throws IOException {
-        for (int tried = 0; tried < 20; tried++) {
+    void saved_download_progress_is_not_applied_to_a_new_file_with_the_same_name() throws IOException {
+        for (int attempt = 0; attempt < 20; attempt++) {
             disk.wipe();
-            SnapshotStore store = open(new FailingInTurn());
-            for (int failure = 0; failure < FailingInTurn.FAILURES; failure++) {
+            SnapshotStore store = open(new SuccessiveFailuresHook());
+            for (int failure = 0; failure < SuccessiveFailuresHook.FAILURES; failure++) {
                 assertThatThrownBy(() -> fetch(store)).hasMessage("Input/output error");
             }
             fetch(store);
@@ -111,12 +111,12 @@ class SnapshotsOnSimDiskTest {
      * Fails three successive snapshot fetches: the first at the rename, the second at the metadata sync, and the third
      * at the sync of the new data file.
      */
-    private final class FailingInTurn implements SimDisk.Hook {
+    private final class SuccessiveFailuresHook implements SimDisk.Hook {
         static final int FAILURES = 3;
         private int failures;
 
         @Override
-        public void before(SimDisk.Operation operation, String path, int bytes) throws IOException {
+        public void beforeOperation(SimDisk.Operation operation, String path, int bytes) throws IOException {
             boolean fails = switch (failures) {
                 case 0 ->
                     operation == SimDisk.Operation.CHANGE
@@ -133,7 +133,7 @@ class SnapshotsOnSimDiskTest {
         }
     }
 
-    private void whatFailedOnceIsFetchedAgain(SimDisk.Hook hook, boolean killed) throws IOException {
+    private void assertRefetchSucceeds(SimDisk.Hook hook, boolean killed) throws IOException {
         SnapshotStore store = open(hook);
         assertThatThrownBy(() -> fetch(store)).hasMessage("Input/output error");
         if (killed) {
@@ -153,7 +153,7 @@ class SnapshotsOnSimDiskTest {
 
     /** Whichever unsynced writes are lost, the resumed transfer must produce an intact snapshot. */
     @Test
-    void a_fetch_goes_on_behind_what_a_power_loss_has_left() throws IOException {
+    void snapshot_fetch_resumes_from_synced_data_after_a_power_loss() throws IOException {
         byte[] content = new byte[20 << 20];
         new java.util.Random(1).nextBytes(content);
         CRC32C crc = new CRC32C();

@@ -10,13 +10,14 @@ public final class LeaseInput {
 
     /** Returns the fuzz target for lease requests. */
     public static List<Decoder> decoders() {
-        byte[] question = new byte[1 + 2 * 9];
-        question[0] = 1;
-        return List.of(new Decoder("leases: requests", List.of(question), IllegalArgumentException.class, input -> {
-            Question asked = Question.decode(ByteBuffer.wrap(input));
-            ByteBuffer answer = asked.newAnswer();
-            for (int i = 0; i < asked.size(); i++) {
-                Question.answer(answer, new TimeToLive(asked.lease(i), asked.isRenewal(i) ? 1 : 0));
+        byte[] sample = new byte[1 + 2 * 9];
+        sample[0] = 1;
+        return List.of(new Decoder("leases: requests", List.of(sample), IllegalArgumentException.class, input -> {
+            LeaseBatchRequest request = LeaseBatchRequest.decode(ByteBuffer.wrap(input));
+            ByteBuffer response = request.allocateResponse();
+            for (int i = 0; i < request.size(); i++) {
+                LeaseBatchRequest.writeTimeToLive(
+                        response, new TimeToLive(request.lease(i), request.isRenewal(i) ? 1 : 0));
             }
             return null;
         }));

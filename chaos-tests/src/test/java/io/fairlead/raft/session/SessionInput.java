@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Fuzz targets for the session data in logs and snapshots. */
 public final class SessionInput {
-    private static final TableFormat<String> FORMAT = new TableFormat<>(ResultCodec.STRING);
+    private static final SessionTableCodec<String> FORMAT = new SessionTableCodec<>(ResultCodec.STRING);
 
     private SessionInput() {}
 
@@ -19,20 +19,21 @@ public final class SessionInput {
                 new Decoder(
                         "sessions: commands",
                         Stream.of(
-                                        new Request.Plain(command),
-                                        new Request.Open(9, 1_000, 10, 100),
-                                        new Request.Execute(9, 2, 1, command),
-                                        new Request.KeepAlive(9, 2),
-                                        new Request.Close(9),
-                                        new Request.Clock(3, 1_000))
+                                        new SessionRequest.Plain(command),
+                                        new SessionRequest.Open(9, 1_000, 10, 100),
+                                        new SessionRequest.Execute(9, 2, 1, command),
+                                        new SessionRequest.KeepAlive(9, 2),
+                                        new SessionRequest.Close(9),
+                                        new SessionRequest.Clock(3, 1_000))
                                 .map(request -> bytes(request.encode()))
                                 .toList(),
                         IllegalArgumentException.class,
-                        input -> bytes(Request.decode(ByteBuffer.wrap(input)).encode())),
-                new Decoder("sessions: a table", List.of(table()), IOException.class, input -> {
+                        input -> bytes(
+                                SessionRequest.decode(ByteBuffer.wrap(input)).encode())),
+                new Decoder("sessions: a table", List.of(sampleTable()), IOException.class, input -> {
                     SessionTable<String> table = emptyTable();
-                    FORMAT.readTable(table, TableFormat.reading(input));
-                    return TableFormat.bytes(out -> FORMAT.writeTable(table, out));
+                    FORMAT.readTable(table, SessionTableCodec.asDataInput(input));
+                    return SessionTableCodec.toBytes(out -> FORMAT.writeTable(table, out));
                 }));
     }
 
@@ -43,17 +44,17 @@ public final class SessionInput {
     }
 
     private static SessionTable<String> emptyTable() {
-        return new SessionTable<>(new TableRows<>(FORMAT));
+        return new SessionTable<>(new SessionRowStore<>(FORMAT));
     }
 
-    private static byte[] table() {
+    private static byte[] sampleTable() {
         SessionTable<String> table = emptyTable();
         for (long id = 1; id < 4; id++) {
-            ClientRecord<String> session = new ClientRecord<>(id, 1_000, 10, 1, 5, id);
-            session.keep(new KeptAnswer<>(1, "one"));
-            session.keep(new KeptAnswer<>(2, "two"));
+            SessionRecord<String> session = new SessionRecord<>(id, 1_000, 10, 1, 5, id);
+            session.cacheResult(new CachedResult<>(1, "one"));
+            session.cacheResult(new CachedResult<>(2, "two"));
             table.add(session);
         }
-        return TableFormat.bytes(out -> FORMAT.writeTable(table, out));
+        return SessionTableCodec.toBytes(out -> FORMAT.writeTable(table, out));
     }
 }

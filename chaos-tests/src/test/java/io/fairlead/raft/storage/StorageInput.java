@@ -32,23 +32,32 @@ public final class StorageInput {
     /** Returns a fuzz target for each storage format. */
     public static List<Decoder> decoders() throws IOException {
         return List.of(
-                new Decoder("log: a batch", List.of(batch()), IllegalArgumentException.class, StorageInput::readBatch),
-                new Decoder("log: a segment's header", List.of(bytes(header().encode())), IOException.class, input -> {
-                    SegmentHeader header = SegmentHeader.decode(ByteBuffer.wrap(input));
-                    return header == null ? null : bytes(header.encode());
+                new Decoder(
+                        "log: a batch",
+                        List.of(sampleBatch()),
+                        IllegalArgumentException.class,
+                        StorageInput::readBatch),
+                new Decoder(
+                        "log: a segment's header",
+                        List.of(bytes(sampleHeader().encode())),
+                        IOException.class,
+                        input -> {
+                            SegmentHeader header = SegmentHeader.decode(ByteBuffer.wrap(input));
+                            return header == null ? null : bytes(header.encode());
+                        }),
+                new Decoder("log: corruption marker", List.of(sampleCorruptionMarker()), IOException.class, input -> {
+                    Disk disk = diskWithFile("log/damage", input);
+                    CorruptionMarker marker = CorruptionMarker.read(disk, "log");
+                    return marker == null ? null : writeAndReadBytes(disk, marker);
                 }),
-                new Decoder("log: corruption marker", List.of(damageNote()), IOException.class, input -> {
-                    Disk disk = disk("log/damage", input);
-                    DamageNote note = DamageNote.read(disk, "log");
-                    return note == null ? null : written(disk, note);
-                }),
-                new Decoder("snapshot: meta file", List.of(meta()), IllegalArgumentException.class, input -> {
-                    ByteBuffer bytes =
-                            ByteBuffer.allocate(input.length + Integer.BYTES).put(input);
-                    SnapshotMeta meta =
-                            SnapshotMetaFormat.decode(bytes.putInt(crc(input)).flip());
-                    return withoutCrc(SnapshotMetaFormat.encode(meta));
-                }));
+                new Decoder(
+                        "snapshot: meta file", List.of(sampleSnapshotMeta()), IllegalArgumentException.class, input -> {
+                            ByteBuffer bytes = ByteBuffer.allocate(input.length + Integer.BYTES)
+                                    .put(input);
+                            SnapshotMeta meta = SnapshotMetaFormat.decode(
+                                    bytes.putInt(crc(input)).flip());
+                            return withoutCrc(SnapshotMetaFormat.encode(meta));
+                        }));
     }
 
     private static byte[] bytes(ByteBuffer buffer) {
@@ -64,13 +73,13 @@ public final class StorageInput {
     }
 
     /** Returns a sample log batch, as its flags byte followed by its body. */
-    private static byte[] batch() {
+    private static byte[] sampleBatch() {
         Entry entry = Entry.proposal(EntryKind.COMMAND, 3, 4, ByteBuffer.wrap(new byte[100]));
         Write write = new Write(new EntryId(2, 3), 4, List.of(entry.stamp(2, 4)), new HardState(2, 1, 3));
-        return encoded(write);
+        return encodeBatch(write);
     }
 
-    private static byte[] encoded(Write write) {
+    private static byte[] encodeBatch(Write write) {
         ByteBuffer target = ByteBuffer.allocate(Batch.encodedLength(write));
         Batch.Header header = Batch.encode(write, false, 1, 0, SALT, 0, target);
         byte[] body = Arrays.copyOfRange(target.array(), Batch.HEADER_BYTES - 1, target.limit());
@@ -86,15 +95,15 @@ public final class StorageInput {
                 .put(body)
                 .flip();
         Batch batch = Batch.decode(new Batch.Header(1, 0, flags, body.length, crc(body)), bytes, 0);
-        return encoded(java.util.Objects.requireNonNull(batch).write());
+        return encodeBatch(java.util.Objects.requireNonNull(batch).write());
     }
 
-    private static SegmentHeader header() {
+    private static SegmentHeader sampleHeader() {
         SegmentHeader.Owner owner = new SegmentHeader.Owner(1, 2, 3, 4);
         return new SegmentHeader(5, owner, 6, new EntryId(7, 8), new HardState(9, 3, 8), 1 << 20);
     }
 
-    private static byte[] meta() {
+    private static byte[] sampleSnapshotMeta() {
         Configuration configuration = Configuration.ofVoters(List.of(Member.of(1, "a:1"), Member.of(2, "b:2")));
         return withoutCrc(SnapshotMetaFormat.encode(
                 new SnapshotMeta(0xFEED, new EntryId(7, 1234), configuration, 3, 1 << 20, 7)));
@@ -104,19 +113,20 @@ public final class StorageInput {
         return bytes(encoded.limit(encoded.limit() - Integer.BYTES));
     }
 
-    private static byte[] damageNote() throws IOException {
-        Damage damage = new Damage("log/1.log", 300, 7, 9, true, false, "a batch cannot be read");
-        return written(disk("log/other", new byte[0]), new DamageNote(damage, new HardState(2, 1, 3)));
+    private static byte[] sampleCorruptionMarker() throws IOException {
+        Damage corruption = new Damage("log/1.log", 300, 7, 9, true, false, "a batch cannot be read");
+        return writeAndReadBytes(
+                diskWithFile("log/other", new byte[0]), new CorruptionMarker(corruption, new HardState(2, 1, 3)));
     }
 
-    private static byte[] written(Disk disk, DamageNote note) throws IOException {
-        note.write(disk, "log");
+    private static byte[] writeAndReadBytes(Disk disk, CorruptionMarker marker) throws IOException {
+        marker.write(disk, "log");
         try (DiskFile file = disk.open("log/damage", false)) {
-            return bytes(WholeReads.read(file, ByteBuffer.allocate((int) file.size()), 0));
+            return bytes(DiskFiles.readFully(file, ByteBuffer.allocate((int) file.size()), 0));
         }
     }
 
-    private static Disk disk(String path, byte[] content) throws IOException {
+    private static Disk diskWithFile(String path, byte[] content) throws IOException {
         Disk disk = new SimDisk(Randomness.of(1, "disk")).mount((operation, file, bytes) -> {});
         disk.createDirectories("log");
         try (DiskFile file = disk.open(path, true)) {

@@ -25,13 +25,13 @@ public final class AuthInput {
         Path secret = Files.createTempFile("secret", "");
         try {
             Files.writeString(secret, "a secret that servers have in common");
-            return List.of(tokens("simple"), tokens("jwt,sign-method=HS256,ttl=24h,priv-key=" + secret));
+            return List.of(tokenDecoder("simple"), tokenDecoder("jwt,sign-method=HS256,ttl=24h,priv-key=" + secret));
         } finally {
             Files.delete(secret);
         }
     }
 
-    private static Decoder tokens(String setting) {
+    private static Decoder tokenDecoder(String setting) {
         Accounts accounts = new Accounts();
         accounts.set(AuthState.newBuilder()
                 .setEnabled(true)

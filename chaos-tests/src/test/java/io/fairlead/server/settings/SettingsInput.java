@@ -20,7 +20,7 @@ public final class SettingsInput {
                 Decoder.ofText(
                         "settings: file",
                         StartException.class,
-                        Decoder.inFile(file -> SettingSources.read(
+                        Decoder.viaTempFile(file -> SettingSources.read(
                                 Program.KV_SERVER,
                                 new String[] {"--config-file", file.toString()},
                                 Map.of(),

@@ -20,7 +20,7 @@ public final class TlsInput {
         return List.of(Decoder.ofText(
                 "TLS: keys",
                 StartException.class,
-                Decoder.inFile(file -> PemFile.read(new OptionFile("key-file", file.toString()))
+                Decoder.viaTempFile(file -> PemFile.read(new OptionFile("key-file", file.toString()))
                         .key()),
                 "a key\n-----BEGIN PRIVATE KEY-----\n"
                         + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(key)

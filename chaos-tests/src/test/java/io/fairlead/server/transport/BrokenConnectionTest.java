@@ -3,7 +3,7 @@ package io.fairlead.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.chaos.input.Mutations;
+import io.fairlead.chaos.input.InputMutator;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.server.ServerConfig.HostPortUrl;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class BrokenConnectionTest {
     private static final String KEY = "the key";
     private static final int CONNECTIONS = 300;
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
     private static final byte SETTINGS = 4;
     private static final byte HEADERS = 1;
     private static final byte DATA = 0;
@@ -41,7 +41,7 @@ class BrokenConnectionTest {
     private static final byte END_OF_STREAM = 1;
 
     private static int port;
-    private static TransportServer frontEnd;
+    private static TransportServer server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -54,7 +54,7 @@ class BrokenConnectionTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        frontEnd = TransportServer.open(
+        server = TransportServer.open(
                 List.of(new HostPortUrl("127.0.0.1", port)),
                 new GrpcDispatcher(
                         rpcs,
@@ -68,29 +68,29 @@ class BrokenConnectionTest {
 
     @AfterAll
     static void stop() {
-        frontEnd.close();
+        server.close();
     }
 
     @Test
-    void hurts_nobody_else() throws Exception {
-        byte[] call = call();
+    void malformed_connections_do_not_affect_other_clients() throws Exception {
+        byte[] call = encodeValidCall();
         for (long seed = 0; seed < CONNECTIONS; seed++) {
-            end(new Mutations(List.of(call), new Random(seed)).next());
+            sendAndAwaitClose(new InputMutator(List.of(call), new Random(seed)).next());
         }
 
         try (Socket socket = connect()) {
             socket.getOutputStream().write(call);
-            StringBuilder answer = new StringBuilder();
-            while (answer.indexOf(KEY) < 0) {
+            StringBuilder response = new StringBuilder();
+            while (response.indexOf(KEY) < 0) {
                 int next = socket.getInputStream().read();
-                assertThat(next).as("next response byte after %s", answer).isNotNegative();
-                answer.append((char) next);
+                assertThat(next).as("next response byte after %s", response).isNotNegative();
+                response.append((char) next);
             }
         }
     }
 
     /** Returns all bytes that a client sends for one valid gRPC call. */
-    private static byte[] call() throws Http2Exception {
+    private static byte[] encodeValidCall() throws Http2Exception {
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
                 .scheme("http")
@@ -107,13 +107,13 @@ class BrokenConnectionTest {
                 .toByteArray();
         ByteBuf data = Unpooled.buffer().writeByte(0).writeInt(message.length).writeBytes(message);
         ByteBuf sent = Unpooled.buffer().writeBytes(Http2CodecUtil.connectionPrefaceBuf());
-        frame(sent, SETTINGS, (byte) 0, 0, Unpooled.EMPTY_BUFFER);
-        frame(sent, HEADERS, END_OF_HEADERS, 1, block);
-        frame(sent, DATA, END_OF_STREAM, 1, data);
+        writeFrame(sent, SETTINGS, (byte) 0, 0, Unpooled.EMPTY_BUFFER);
+        writeFrame(sent, HEADERS, END_OF_HEADERS, 1, block);
+        writeFrame(sent, DATA, END_OF_STREAM, 1, data);
         return ByteBufUtil.getBytes(sent);
     }
 
-    private static void frame(ByteBuf out, byte type, byte flags, int stream, ByteBuf payload) {
+    private static void writeFrame(ByteBuf out, byte type, byte flags, int stream, ByteBuf payload) {
         out.writeMedium(payload.readableBytes())
                 .writeByte(type)
                 .writeByte(flags)
@@ -123,12 +123,12 @@ class BrokenConnectionTest {
 
     private static Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 
     /** Sends bytes, shuts down the output, and waits until the server closes the connection. */
-    private static void end(byte[] sent) throws IOException {
+    private static void sendAndAwaitClose(byte[] sent) throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(sent);
             socket.shutdownOutput();

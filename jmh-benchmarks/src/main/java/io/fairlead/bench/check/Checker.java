@@ -35,8 +35,8 @@ import org.openjdk.jmh.annotations.Warmup;
 public class Checker {
     private static final int CALLS = 10_000;
     private static final int KEYS = 20;
-    private static final int LONGEST = 1_000;
-    private static final int UNANSWERED = 50;
+    private static final int MAX_DELAY = 1_000;
+    private static final int UNKNOWN_ONE_IN = 50;
 
     /** The number of concurrent clients. */
     @Param({"4", "16"})
@@ -47,7 +47,7 @@ public class Checker {
     private List<Operation<KvModel.Input, KvModel.Output>> history = List.of();
 
     /** An operation with its start time, linearization point and end time. */
-    private record Call(long client, KvModel.Input input, long begun, long effect, long end) {}
+    private record Call(long client, KvModel.Input input, long start, long effect, long end) {}
 
     /** Generates the history, which is the same in every run. */
     @Setup
@@ -57,29 +57,29 @@ public class Checker {
         long[] free = new long[clients];
         for (int i = 0; i < CALLS; i++) {
             int client = i % clients;
-            long begun = free[client] + 1 + random.nextInt(LONGEST / 10);
-            long effect = begun + random.nextInt(LONGEST);
-            long end = effect + 1 + random.nextInt(LONGEST);
+            long start = free[client] + 1 + random.nextInt(MAX_DELAY / 10);
+            long effect = start + random.nextInt(MAX_DELAY);
+            long end = effect + 1 + random.nextInt(MAX_DELAY);
             free[client] = end;
-            calls.add(new Call(client, input(random, i), begun, effect, end));
+            calls.add(new Call(client, randomInput(random, i), start, effect, end));
         }
         calls.sort(Comparator.comparingLong(Call::effect));
         long[] registers = new long[KEYS];
         history = new ArrayList<>();
         for (Call call : calls) {
-            long answer = effect(registers, call.input());
-            boolean answered = random.nextInt(UNANSWERED) != 0;
+            long result = applyOperation(registers, call.input());
+            boolean completed = random.nextInt(UNKNOWN_ONE_IN) != 0;
             history.add(new Operation<>(
                     call.client(),
                     call.input(),
-                    answered ? new KvModel.Output(answer) : null,
-                    answered ? Operation.Outcome.OK : Operation.Outcome.UNKNOWN,
-                    call.begun(),
-                    answered ? call.end() : Long.MAX_VALUE));
+                    completed ? new KvModel.Output(result) : null,
+                    completed ? Operation.Outcome.OK : Operation.Outcome.UNKNOWN,
+                    call.start(),
+                    completed ? call.end() : Long.MAX_VALUE));
         }
     }
 
-    private static KvModel.Input input(SplittableRandom random, int number) {
+    private static KvModel.Input randomInput(SplittableRandom random, int number) {
         int key = random.nextInt(KEYS);
         return switch (random.nextInt(3)) {
             case 0 -> KvModel.Input.get(key);
@@ -88,7 +88,7 @@ public class Checker {
         };
     }
 
-    private static long effect(long[] registers, KvModel.Input input) {
+    private static long applyOperation(long[] registers, KvModel.Input input) {
         int key = (int) input.key();
         if (input.kind() == KvModel.Kind.GET) {
             return registers[key];

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A cluster of server processes on this machine. Closing it kills them and deletes their data. */
 final class Cluster implements AutoCloseable {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final long POLL_MILLIS = 20;
 
     private final Product product;
@@ -40,7 +40,7 @@ final class Cluster implements AutoCloseable {
 
     /** Waits for a leader and returns it. */
     Member awaitLeader() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (System.nanoTime() < deadline) {
             for (Member member : members) {
                 if (member.isRunning() && product.isLeader(member)) {
@@ -49,20 +49,20 @@ final class Cluster implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        throw new IOException(product.name() + " has no leader; last log lines: " + lastWords());
+        throw new IOException(product.name() + " has no leader; last log lines: " + lastLogLines());
     }
 
     /**
      * Waits until the member serves a linearizable read. It has then caught up, so killing another member leaves a
      * working quorum.
      */
-    static void awaitLevel(Member member) throws IOException, InterruptedException {
-        URI health = URI.create("http://" + member.client().getHostString() + ":"
-                + member.client().getPort() + "/health");
+    static void awaitCaughtUp(Member member) throws IOException, InterruptedException {
+        URI health = URI.create("http://" + member.clientAddress().getHostString() + ":"
+                + member.clientAddress().getPort() + "/health");
         HttpClient http = HttpClient.newHttpClient();
         HttpRequest request =
                 HttpRequest.newBuilder(health).timeout(Duration.ofSeconds(2)).build();
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (System.nanoTime() < deadline) {
             try {
                 if (http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200) {
@@ -76,15 +76,15 @@ final class Cluster implements AutoCloseable {
         throw new IOException("timed out waiting for a member to become healthy: " + health);
     }
 
-    private String lastWords() throws IOException {
-        StringBuilder words = new StringBuilder();
+    private String lastLogLines() throws IOException {
+        StringBuilder output = new StringBuilder();
         for (Member member : members) {
-            List<String> lines = Files.exists(member.log()) ? Files.readAllLines(member.log()) : List.of();
-            words.append(System.lineSeparator())
+            List<String> lines = Files.exists(member.logFile()) ? Files.readAllLines(member.logFile()) : List.of();
+            output.append(System.lineSeparator())
                     .append(String.join(
                             System.lineSeparator(), lines.subList(Math.max(0, lines.size() - 5), lines.size())));
         }
-        return words.toString();
+        return output.toString();
     }
 
     List<Member> members() {
@@ -96,7 +96,7 @@ final class Cluster implements AutoCloseable {
     }
 
     List<InetSocketAddress> endpoints() {
-        return members.stream().map(Member::client).toList();
+        return members.stream().map(Member::clientAddress).toList();
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class CompareCommand implements Callable<Integer> {
     private boolean onlyPeers;
 
     @Option(names = "--by", description = "Client protocol: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private Way way = Way.GRPC;
+    private ClientProtocol protocol = ClientProtocol.GRPC;
 
     @Mixin
     private final GroupOptions group = new GroupOptions();
@@ -112,11 +112,11 @@ public final class CompareCommand implements Callable<Integer> {
         List<Contender> contenders = contenders();
         List<Product> products = contenders.stream().map(Contender::product).toList();
         for (Product product : products) {
-            product.check();
+            product.checkInstalled();
         }
-        List<Case> chosen = cases.isEmpty()
-                ? Case.usual()
-                : cases.stream().map(Case::of).distinct().toList();
+        List<BenchmarkCase> chosen = cases.isEmpty()
+                ? BenchmarkCase.defaultCases()
+                : cases.stream().map(BenchmarkCase::of).distinct().toList();
         Comparison.Settings settings = new Comparison.Settings(scale, anyMember, turns);
         try (EventLoops loops = new EventLoops(1)) {
             Comparison comparison = new Comparison(
@@ -124,8 +124,8 @@ public final class CompareCommand implements Callable<Integer> {
             List<Outcome> outcomes = comparison.run(contenders, chosen, rounds);
             List<String> names = products.stream().map(Product::name).toList();
             new ComparisonTable(new Medians(outcomes), FAIRLEAD, names)
-                    .print(chosen.stream().map(Case::name).toList(), System.out);
-            group.write(numbers(products, outcomes));
+                    .print(chosen.stream().map(BenchmarkCase::name).toList(), System.out);
+            group.writeResults(resultsToJson(products, outcomes));
             return 0;
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -137,12 +137,16 @@ public final class CompareCommand implements Callable<Integer> {
         List<Contender> all = new ArrayList<>();
         products().forEach(product -> all.add(new Contender(product, members, valueBytes, keySpace)));
         if (grown) {
-            EtcdLike fairlead =
-                    EtcdLike.fairlead(group.distribution(), fairleadFlags).by(way);
-            all.add(new Contender(fairlead.apart("more-keys", all.size()), members, valueBytes, 10 * keySpace));
-            all.add(new Contender(fairlead.apart("more-bytes", all.size()), members, 10 * valueBytes, keySpace));
-            all.add(new Contender(fairlead.apart("more-connections", all.size()), members, valueBytes, keySpace, 10));
-            all.add(new Contender(fairlead.apart("more-members", all.size()), 3 * members, valueBytes, keySpace));
+            EtcdCompatibleProduct fairlead = EtcdCompatibleProduct.fairlead(group.distribution(), fairleadFlags)
+                    .withProtocol(protocol);
+            all.add(new Contender(
+                    fairlead.withNameAndPorts("more-keys", all.size()), members, valueBytes, 10 * keySpace));
+            all.add(new Contender(
+                    fairlead.withNameAndPorts("more-bytes", all.size()), members, 10 * valueBytes, keySpace));
+            all.add(new Contender(
+                    fairlead.withNameAndPorts("more-connections", all.size()), members, valueBytes, keySpace, 10));
+            all.add(new Contender(
+                    fairlead.withNameAndPorts("more-members", all.size()), 3 * members, valueBytes, keySpace));
         }
         return all;
     }
@@ -150,11 +154,13 @@ public final class CompareCommand implements Callable<Integer> {
     private List<Product> products() {
         List<Product> products = new ArrayList<>();
         if (!onlyPeers) {
-            products.add(EtcdLike.fairlead(group.distribution(), fairleadFlags).by(way));
+            products.add(EtcdCompatibleProduct.fairlead(group.distribution(), fairleadFlags)
+                    .withProtocol(protocol));
         }
         for (String peer : peers) {
             switch (peer) {
-                case "etcd" -> products.add(EtcdLike.etcd(etcdFlags).by(way));
+                case "etcd" ->
+                    products.add(EtcdCompatibleProduct.etcd(etcdFlags).withProtocol(protocol));
                 case "zookeeper" -> products.add(new ZooKeeper());
                 case "eureka" -> products.add(new Eureka());
                 case "none" -> {}
@@ -163,8 +169,10 @@ public final class CompareCommand implements Callable<Integer> {
                         throw new IllegalArgumentException(
                                 "unknown peer '" + peer + "', expected etcd, zookeeper, eureka, none or a path");
                     }
-                    EtcdLike other = EtcdLike.etcd(etcdFlags).at(Path.of(peer)).by(way);
-                    products.add(other.apart(other.name(), products.size()));
+                    EtcdCompatibleProduct other = EtcdCompatibleProduct.etcd(etcdFlags)
+                            .withExecutable(Path.of(peer))
+                            .withProtocol(protocol);
+                    products.add(other.withNameAndPorts(other.name(), products.size()));
                 }
             }
         }
@@ -175,16 +183,16 @@ public final class CompareCommand implements Callable<Integer> {
         return products;
     }
 
-    private Map<String, Object> numbers(List<Product> products, List<Outcome> outcomes) {
+    private Map<String, Object> resultsToJson(List<Product> products, List<Outcome> outcomes) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "compare");
-        json.put("conditions", Conditions.now());
-        Map<String, Object> who = new LinkedHashMap<>();
-        products.forEach(product -> who.put(product.name(), product.describe()));
-        json.put("products", who);
+        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> descriptions = new LinkedHashMap<>();
+        products.forEach(product -> descriptions.put(product.name(), product.describe()));
+        json.put("products", descriptions);
         json.put("members", group.members());
         json.put("turns", turns);
-        json.put("by", way.name());
+        json.put("by", protocol.name());
         json.put("value_bytes", valueBytes);
         json.put("key_space", keySpace);
         json.put("target", anyMember ? "all members" : "leader");

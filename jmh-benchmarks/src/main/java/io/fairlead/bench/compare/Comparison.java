@@ -1,9 +1,9 @@
 package io.fairlead.bench.compare;
 
-import io.fairlead.bench.http2.BulkKeys;
-import io.fairlead.bench.load.Audience;
+import io.fairlead.bench.http2.BulkLoader;
 import io.fairlead.bench.load.LoadResult;
 import io.fairlead.bench.load.LoadRun;
+import io.fairlead.bench.load.WatchSettings;
 import io.fairlead.bench.measure.DiskProbe;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 final class Comparison {
     private static final int WATCHED_TURNS = 7;
-    private static final long MOST_ONE_BY_ONE = 100_000;
+    private static final long BULK_LOAD_THRESHOLD = 100_000;
     private static final long RECOVERY_MILLIS = 120_000;
 
     private final EventLoopGroup group;
@@ -44,20 +44,20 @@ final class Comparison {
     /**
      * A product with the cluster size and data size to measure it at.
      *
-     * @param spread the multiplier for each case's number of connections
+     * @param connectionFactor the multiplier for each case's number of connections
      */
-    record Contender(Product product, int members, int valueBytes, long keySpace, int spread) {
+    record Contender(Product product, int members, int valueBytes, long keySpace, int connectionFactor) {
         Contender(Product product, int members, int valueBytes, long keySpace) {
             this(product, members, valueBytes, keySpace, 1);
         }
     }
 
-    private record Running(Contender contender, Cluster cluster) {
+    private record RunningCluster(Contender contender, Cluster cluster) {
         Product product() {
             return contender.product;
         }
 
-        boolean serves(Case test) {
+        boolean supportsCase(BenchmarkCase test) {
             return !test.isEtcdOnly() || !(product() instanceof ZooKeeper);
         }
     }
@@ -76,113 +76,120 @@ final class Comparison {
         this.probe = new DiskProbe(directory);
     }
 
-    List<Outcome> run(List<Contender> contenders, List<Case> cases, int rounds)
+    List<Outcome> run(List<Contender> contenders, List<BenchmarkCase> cases, int rounds)
             throws IOException, InterruptedException {
         progress.printf(Locale.ROOT, "disk: %,.0f syncs/s%n", probe.syncsPerSecond());
-        boolean sideBySide = settings.turns() > 1 && cases.stream().noneMatch(Case::isCold);
-        List<List<Contender>> heats = sideBySide
+        boolean sideBySide = settings.turns() > 1 && cases.stream().noneMatch(BenchmarkCase::isColdStart);
+        List<List<Contender>> batches = sideBySide
                 ? List.of(contenders)
                 : contenders.stream().map(List::of).toList();
         List<Outcome> outcomes = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
-            for (List<Contender> heat : heats) {
+            for (List<Contender> batch : batches) {
                 if (!probe.awaitRecovery(RECOVERY_MILLIS)) {
                     progress.println("the disk is still slow; the next results are marked as throttled");
                 }
                 progress.printf(
                         "round %d: %s%n",
-                        round, heat.stream().map(one -> one.product().name()).collect(Collectors.joining(", ")));
-                outcomes.addAll(runHeat(heat, cases, round));
+                        round,
+                        batch.stream()
+                                .map(candidate -> candidate.product().name())
+                                .collect(Collectors.joining(", ")));
+                outcomes.addAll(runContenders(batch, cases, round));
             }
         }
         return outcomes;
     }
 
-    private List<Outcome> runHeat(List<Contender> heat, List<Case> cases, int round)
+    private List<Outcome> runContenders(List<Contender> batch, List<BenchmarkCase> cases, int round)
             throws IOException, InterruptedException {
         List<Outcome> outcomes = new ArrayList<>();
-        List<Running> all = new ArrayList<>();
+        List<RunningCluster> all = new ArrayList<>();
         try {
-            for (Contender contender : heat) {
+            for (Contender contender : batch) {
                 Product product = contender.product();
                 Cluster cluster =
                         new Cluster(product, directory.resolve(product.name() + "-" + round), contender.members());
-                all.add(new Running(contender, cluster));
+                all.add(new RunningCluster(contender, cluster));
                 product.prepare(cluster.awaitLeader());
-                if (!cases.stream().allMatch(Case::isCold)) {
-                    fill(contender, cluster);
+                if (!cases.stream().allMatch(BenchmarkCase::isColdStart)) {
+                    preloadKeys(contender, cluster);
                 }
             }
-            for (Case test : cases) {
-                List<Running> serving =
-                        all.stream().filter(one -> one.serves(test)).toList();
+            for (BenchmarkCase test : cases) {
+                List<RunningCluster> serving = all.stream()
+                        .filter(candidate -> candidate.supportsCase(test))
+                        .toList();
                 for (Outcome outcome : measure(serving, test, round)) {
                     outcomes.add(outcome);
                     progress.println(outcome.describe());
                 }
             }
         } finally {
-            for (Running one : all) {
-                one.cluster().close();
+            for (RunningCluster candidate : all) {
+                candidate.cluster().close();
             }
         }
         return outcomes;
     }
 
-    private void fill(Contender contender, Cluster cluster) throws IOException, InterruptedException {
+    private void preloadKeys(Contender contender, Cluster cluster) throws IOException, InterruptedException {
         Product product = contender.product();
         int valueBytes = contender.valueBytes();
-        if (contender.keySpace() > MOST_ONE_BY_ONE
-                && product.takesTransactions()
-                && BulkKeys.atOnce(Case.KEY_BYTES, valueBytes) > 1) {
-            BulkKeys.write(cluster.awaitLeader().client(), Case.KEY_BYTES, valueBytes, contender.keySpace());
+        if (contender.keySpace() > BULK_LOAD_THRESHOLD
+                && product.supportsTransactions()
+                && BulkLoader.putsPerTransaction(BenchmarkCase.KEY_BYTES, valueBytes) > 1) {
+            BulkLoader.write(
+                    cluster.awaitLeader().clientAddress(), BenchmarkCase.KEY_BYTES, valueBytes, contender.keySpace());
         } else {
-            load(product, cluster, settings.anyMember()).run(Case.fillPlan(valueBytes, contender.keySpace()));
+            createLoadRun(product, cluster, settings.anyMember())
+                    .run(BenchmarkCase.preloadPlan(valueBytes, contender.keySpace()));
         }
     }
 
-    private List<Outcome> measure(List<Running> all, Case test, int round) throws IOException, InterruptedException {
-        boolean isWatched = !test.audience().equals(Audience.NONE);
+    private List<Outcome> measure(List<RunningCluster> all, BenchmarkCase test, int round)
+            throws IOException, InterruptedException {
+        boolean isWatched = !test.watchSettings().equals(WatchSettings.NONE);
         if (all.size() > 1 && !isWatched && test.rate() == 0) {
-            return measureInTurns(all, test, round);
+            return measureInterleaved(all, test, round);
         }
         List<Outcome> outcomes = new ArrayList<>();
-        for (Running one : all) {
+        for (RunningCluster candidate : all) {
             if (test.rate() > 0) {
-                run(one, test.hurried());
+                run(candidate, test.unthrottledWarmUp());
             }
-            outcomes.add(isWatched ? measureWatched(one, test, round) : measure(one, test, round));
+            outcomes.add(isWatched ? measureWithWatchers(candidate, test, round) : measure(candidate, test, round));
         }
         return outcomes;
     }
 
-    private List<Outcome> measureInTurns(List<Running> all, Case test, int round)
+    private List<Outcome> measureInterleaved(List<RunningCluster> all, BenchmarkCase test, int round)
             throws IOException, InterruptedException {
         List<List<Outcome>> parts = new ArrayList<>();
-        for (Running one : all) {
-            run(one, test.warmUp());
+        for (RunningCluster candidate : all) {
+            run(candidate, test.warmUpOnly());
             parts.add(new ArrayList<>());
         }
         for (int turn = 0; turn < settings.turns(); turn++) {
             for (int i = 0; i < all.size(); i++) {
-                parts.get(i).add(measure(all.get(i), test.oneOf(settings.turns()), round));
+                parts.get(i).add(measure(all.get(i), test.withDurationDividedBy(settings.turns()), round));
             }
         }
-        return parts.stream().map(Outcome::together).toList();
+        return parts.stream().map(Outcome::merge).toList();
     }
 
     /** Creates a load run. Watchers always connect to all members, even if writers connect only to the leader. */
-    private LoadRun load(Product product, Cluster cluster, boolean anyMember) {
+    private LoadRun createLoadRun(Product product, Cluster cluster, boolean anyMember) {
         return new LoadRun(
                 group,
-                workload -> product.sessions(
+                workload -> product.sessionFactory(
                         channelType, anyMember ? cluster.endpoints() : leader(cluster, product), workload),
-                workload -> product.sessions(channelType, cluster.endpoints(), workload));
+                workload -> product.sessionFactory(channelType, cluster.endpoints(), workload));
     }
 
     private static List<InetSocketAddress> leader(Cluster cluster, Product product) {
         try {
-            return List.of(cluster.awaitLeader().client());
+            return List.of(cluster.awaitLeader().clientAddress());
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -195,31 +202,36 @@ final class Comparison {
      * Measures the cost of watchers by alternating short runs with and without them. The cost is smaller than the
      * machine's variation from minute to minute, so two long runs would not show it.
      */
-    private Outcome measureWatched(Running one, Case test, int round) throws IOException, InterruptedException {
-        run(one, test);
-        Turns turns = new Turns();
+    private Outcome measureWithWatchers(RunningCluster candidate, BenchmarkCase test, int round)
+            throws IOException, InterruptedException {
+        run(candidate, test);
+        WatchCostEstimator turns = new WatchCostEstimator();
         for (int i = 0; i < WATCHED_TURNS; i++) {
-            turns.add(measure(one, test.briefly().unwatched(), round), measure(one, test.briefly(), round));
+            turns.add(
+                    measure(candidate, test.withFewerRequests().withoutWatchers(), round),
+                    measure(candidate, test.withFewerRequests(), round));
         }
-        return test.audience().elsewhere() ? turns.perRequest() : turns.perEvent();
+        return test.watchSettings().watchesIdleKeys() ? turns.costPerRequest() : turns.costPerEvent();
     }
 
-    private Outcome measure(Running one, Case test, int round) throws IOException, InterruptedException {
+    private Outcome measure(RunningCluster candidate, BenchmarkCase test, int round)
+            throws IOException, InterruptedException {
         double before = probe.syncsPerSecond();
-        LoadResult result = run(one, test);
+        LoadResult result = run(candidate, test);
         double after = probe.syncsPerSecond();
-        boolean held = probe.isThrottled(before) || probe.isThrottled(after);
-        return Outcome.of(one.product().name(), test.name(), round, result).onDisk(before, after, held);
+        boolean throttled = probe.isThrottled(before) || probe.isThrottled(after);
+        return Outcome.of(candidate.product().name(), test.name(), round, result)
+                .withDiskRates(before, after, throttled);
     }
 
-    private LoadResult run(Running one, Case test) throws IOException, InterruptedException {
-        return load(one.product(), one.cluster(), settings.anyMember() || test.anyMember())
-                .run(test.spread(one.contender().spread())
-                        .plan(
-                                one.contender().valueBytes(),
-                                one.contender().keySpace(),
+    private LoadResult run(RunningCluster candidate, BenchmarkCase test) throws IOException, InterruptedException {
+        return createLoadRun(candidate.product(), candidate.cluster(), settings.anyMember() || test.anyMember())
+                .run(test.withConnectionsMultipliedBy(candidate.contender().connectionFactor())
+                        .buildPlan(
+                                candidate.contender().valueBytes(),
+                                candidate.contender().keySpace(),
                                 settings.scale(),
-                                one.product().hasJit(),
-                                one.cluster().pids()));
+                                candidate.product().hasJit(),
+                                candidate.cluster().pids()));
     }
 }

@@ -47,35 +47,35 @@ final class ComparisonTable {
         for (String test : tests) {
             for (String product : products) {
                 if (medians.rounds(product, test) > 0) {
-                    rows.add(values(product, test));
+                    rows.add(valueRow(product, test));
                 }
             }
             for (String product : products) {
                 if (!product.equals(subject)
                         && medians.rounds(product, test) > 0
                         && medians.rounds(subject, test) > 0) {
-                    rows.add(ratios(product, test));
+                    rows.add(ratioRow(product, test));
                 }
             }
         }
         return rows;
     }
 
-    private List<String> values(String product, String test) {
+    private List<String> valueRow(String product, String test) {
         List<String> row = new ArrayList<>(List.of(test, product));
         for (String[] column : COLUMNS) {
-            row.add(Outcome.text(column[2], medians.of(product, test, column[0])));
+            row.add(Outcome.formatValue(column[2], medians.median(product, test, column[0])));
         }
         row.add(Integer.toString(medians.rounds(product, test)));
         row.add(medians.isThrottled(product, test) ? "throttled disk" : "");
         return row;
     }
 
-    private List<String> ratios(String product, String test) {
+    private List<String> ratioRow(String product, String test) {
         List<String> row = new ArrayList<>(List.of("", "x " + product));
         for (String[] column : COLUMNS) {
-            double ratio = medians.of(subject, test, column[0]) / medians.of(product, test, column[0]);
-            row.add(Outcome.text("%.2f", ratio));
+            double ratio = medians.median(subject, test, column[0]) / medians.median(product, test, column[0]);
+            row.add(Outcome.formatValue("%.2f", ratio));
         }
         row.add("");
         row.add("");

@@ -40,7 +40,7 @@ final class Eureka implements Product {
     }
 
     @Override
-    public void check() throws IOException {
+    public void checkInstalled() throws IOException {
         if (!Files.exists(jar)) {
             throw new IOException(
                     "cannot find " + jar + "; build it with: ./mvnw -f jmh-benchmarks/peers/eureka package");
@@ -83,8 +83,8 @@ final class Eureka implements Product {
     /** Returns whether the server responds, because Eureka has no leader. */
     @Override
     public boolean isLeader(Member member) {
-        URI apps = URI.create("http://" + member.client().getHostString() + ":"
-                + member.client().getPort() + "/eureka/apps/delta");
+        URI apps = URI.create("http://" + member.clientAddress().getHostString() + ":"
+                + member.clientAddress().getPort() + "/eureka/apps/delta");
         try {
             return http.send(
                                     HttpRequest.newBuilder(apps)
@@ -102,7 +102,7 @@ final class Eureka implements Product {
     }
 
     @Override
-    public SessionFactory sessions(
+    public SessionFactory sessionFactory(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload) {
         return HttpSession.factory(channelType, endpoints, HttpRequests.eureka());
     }

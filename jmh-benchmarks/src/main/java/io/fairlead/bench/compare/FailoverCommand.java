@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 public final class FailoverCommand implements Callable<Integer> {
     private static final long KEY_SPACE = 10_000;
     private static final long POLL_MILLIS = 10;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     @Option(
             names = "--product",
@@ -71,15 +71,15 @@ public final class FailoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Product chosen = EtcdLike.named(product, group.distribution(), flags);
-        chosen.check();
+        Product chosen = EtcdCompatibleProduct.forName(product, group.distribution(), flags);
+        chosen.checkInstalled();
         List<Double> gaps = new ArrayList<>();
         try (EventLoops loops = new EventLoops(1);
                 Cluster cluster = new Cluster(chosen, directory.toAbsolutePath(), group.members())) {
             Writers writers = new Writers(loops.group().next());
             try {
-                start(writers, loops, chosen, cluster);
-                await(writers, writesBetween);
+                startWriters(writers, loops, chosen, cluster);
+                awaitWrites(writers, writesBetween);
                 for (int i = 1; i <= kills; i++) {
                     double gap = killLeader(cluster, writers);
                     gaps.add(gap);
@@ -99,14 +99,14 @@ public final class FailoverCommand implements Callable<Integer> {
                 sorted[0],
                 sorted[sorted.length / 2],
                 sorted[sorted.length - 1]);
-        group.write(numbers(chosen, gaps));
+        group.writeResults(resultsToJson(chosen, gaps));
         return 0;
     }
 
-    private void start(Writers writers, EventLoops loops, Product chosen, Cluster cluster)
+    private void startWriters(Writers writers, EventLoops loops, Product chosen, Cluster cluster)
             throws IOException, InterruptedException {
-        Workload workload = new Workload(Mix.only(Operation.PUT), 16, 256, KEY_SPACE, true, 1);
-        var sessions = chosen.sessions(loops.channelType(), cluster.endpoints(), workload);
+        Workload workload = new Workload(Mix.ofSingleOperation(Operation.PUT), 16, 256, KEY_SPACE, true, 1);
+        var sessions = chosen.sessionFactory(loops.channelType(), cluster.endpoints(), workload);
         for (int i = 0; i < clients; i++) {
             try {
                 Session session = sessions.open(loops.group().next(), i)
@@ -127,29 +127,29 @@ public final class FailoverCommand implements Callable<Integer> {
         Member leader = cluster.awaitLeader();
         writers.reset();
         leader.kill();
-        await(writers, writesBetween / 3);
+        awaitWrites(writers, writesBetween / 3);
         double gap = writers.longestGapNanos() / 1e6;
         leader.restart();
-        Cluster.awaitLevel(leader);
-        await(writers, writesBetween);
+        Cluster.awaitCaughtUp(leader);
+        awaitWrites(writers, writesBetween);
         return gap;
     }
 
-    private static void await(Writers writers, long more) throws IOException, InterruptedException {
-        long goal = writers.successes() + more;
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    private static void awaitWrites(Writers writers, long count) throws IOException, InterruptedException {
+        long goal = writers.successes() + count;
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (writers.successes() < goal) {
             if (System.nanoTime() > deadline) {
-                throw new IOException("fewer than " + more + " writes succeeded within " + PATIENCE_SECONDS + " s");
+                throw new IOException("fewer than " + count + " writes succeeded within " + TIMEOUT_SECONDS + " s");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
-    private Map<String, Object> numbers(Product chosen, List<Double> gaps) {
+    private Map<String, Object> resultsToJson(Product chosen, List<Double> gaps) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "failover");
-        json.put("conditions", Conditions.now());
+        json.put("conditions", Conditions.captureEnvironment());
         json.put("product", chosen.name());
         json.put("describe", chosen.describe());
         json.put("members", group.members());

@@ -71,11 +71,12 @@ public final class FleetCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--instances must be at least " + MIN_INSTANCES
                     + ", and --per-service and --consul-instances at least 1");
         }
-        EtcdLike fairlead = EtcdLike.fairlead(group.distribution(), List.of("--max-learners=" + READERS));
-        fairlead.check();
+        EtcdCompatibleProduct fairlead =
+                EtcdCompatibleProduct.fairlead(group.distribution(), List.of("--max-learners=" + READERS));
+        fairlead.checkInstalled();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "fleet");
-        json.put("conditions", Conditions.now());
+        json.put("conditions", Conditions.captureEnvironment());
         json.put("instances", instances);
         json.put("runs", rows);
         Fleet fleet = new Fleet("service", perService);
@@ -87,16 +88,16 @@ public final class FleetCommand implements Callable<Integer> {
             }
             run.restartFollower();
             if (!isSizeOnly) {
-                run.loseAndRegisterAgain();
+                run.deregisterAndReregister();
                 run.deploy();
                 run.fetchAllThroughEureka();
-                run.addReaders(fairlead, directory.toAbsolutePath(), READERS);
+                run.addLearners(fairlead, directory.toAbsolutePath(), READERS);
             }
         }
         if (consul != null) {
             measureConsul(consul, fleet);
         }
-        group.write(json);
+        group.writeResults(json);
         return rows.stream().anyMatch(row -> row.get("failed") instanceof Integer failed && failed > 0) ? 3 : 0;
     }
 

@@ -15,17 +15,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Sends registry heartbeats and lookups over HTTP, and measures their total CPU cost on all members. */
 final class FleetLoad {
     /** The queries whose cost grows with the number of registered instances. */
-    static final List<Question> QUESTIONS = List.of(
-            new Question("services", "/registry/v1/services", "application/json"),
-            new Question("service-of-half", "/registry/v1/services/" + FleetLoad.LARGE, "application/json"),
-            new Question(
-                    "resolve-of-half", "/registry/v1/services/" + FleetLoad.LARGE + "/resolve", "application/json"),
-            new Question("eureka-json", "/eureka/apps", "application/json"),
-            new Question("eureka-xml", "/eureka/apps", "application/xml"));
+    static final List<Query> QUERIES = List.of(
+            new Query("services", "/registry/v1/services", "application/json"),
+            new Query("service-of-half", "/registry/v1/services/" + FleetLoad.LARGE, "application/json"),
+            new Query("resolve-of-half", "/registry/v1/services/" + FleetLoad.LARGE + "/resolve", "application/json"),
+            new Query("eureka-json", "/eureka/apps", "application/json"),
+            new Query("eureka-xml", "/eureka/apps", "application/xml"));
 
     private static final String LARGE = "large";
     private static final int PER_SERVICE = 10;
-    private static final int UNDER_WAY = 64;
+    private static final int MAX_IN_FLIGHT = 64;
 
     /**
      * The TTL outlasts a run, so that heartbeats can pause during other measurements. It does not affect the cost of a
@@ -41,7 +40,7 @@ final class FleetLoad {
     private double idleShare;
 
     /** A registry query and the media type that it accepts. */
-    record Question(String name, String path, String accept) {}
+    record Query(String name, String path, String accept) {}
 
     FleetLoad(Cluster cluster, int instances) {
         this.cluster = cluster;
@@ -49,40 +48,40 @@ final class FleetLoad {
     }
 
     void register() throws IOException, InterruptedException {
-        Semaphore room = new Semaphore(UNDER_WAY);
+        Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
         for (int i = 0; i < instances; i++) {
             String body = "{\"host\":\"10.1." + i / 256 + "." + i % 256 + "\",\"port\":8080,\"zone\":\"z" + i % 3
                     + "\",\"ttlSeconds\":" + TTL_SECONDS
                     + ",\"metadata\":{\"version\":\"1.4.2\",\"management.port\":\"8081\"}}";
-            send(request(i, path(i)).PUT(HttpRequest.BodyPublishers.ofString(body)), room);
+            send(request(i, path(i)).PUT(HttpRequest.BodyPublishers.ofString(body)), permits);
         }
-        finish(room);
+        awaitResponses(permits);
     }
 
     /** Sends warm-up heartbeats as fast as the cluster accepts them. */
     void warmUp(int heartbeats) throws IOException, InterruptedException {
-        Semaphore room = new Semaphore(UNDER_WAY);
+        Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
         for (int beat = 0; beat < heartbeats; beat++) {
-            beat(beat % instances, room);
+            sendHeartbeat(beat % instances, permits);
         }
-        finish(room);
+        awaitResponses(permits);
     }
 
     /** Sends evenly spaced heartbeats for all instances, and returns the members' CPU usage in cores. */
-    double heartbeats(int rounds, Duration interval) throws IOException, InterruptedException {
-        Semaphore room = new Semaphore(UNDER_WAY);
-        long begun = System.nanoTime();
+    double measureHeartbeats(int rounds, Duration interval) throws IOException, InterruptedException {
+        Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
+        long startNanos = System.nanoTime();
         long before = cpuMicros();
         for (int beat = 0; beat < rounds * instances; beat++) {
-            TimeUnit.NANOSECONDS.sleep(begun + interval.toNanos() * beat / instances - System.nanoTime());
-            beat(beat % instances, room);
+            TimeUnit.NANOSECONDS.sleep(startNanos + interval.toNanos() * beat / instances - System.nanoTime());
+            sendHeartbeat(beat % instances, permits);
         }
-        finish(room);
-        return (cpuMicros() - before) * 1e3 / (System.nanoTime() - begun);
+        awaitResponses(permits);
+        return (cpuMicros() - before) * 1e3 / (System.nanoTime() - startNanos);
     }
 
-    private void beat(int instance, Semaphore room) throws InterruptedException {
-        send(request(instance, path(instance) + "/heartbeat").POST(HttpRequest.BodyPublishers.noBody()), room);
+    private void sendHeartbeat(int instance, Semaphore permits) throws InterruptedException {
+        send(request(instance, path(instance) + "/heartbeat").POST(HttpRequest.BodyPublishers.noBody()), permits);
     }
 
     /**
@@ -91,32 +90,33 @@ final class FleetLoad {
      * @param isChanging whether an instance is modified before each query; the cost of that write is excluded
      * @return the CPU time per response in microseconds
      */
-    double fetches(Question question, int count, boolean isChanging) throws IOException, InterruptedException {
+    double measureQuery(Query query, int count, boolean isChanging) throws IOException, InterruptedException {
         double micros = 0;
         for (int i = 0; i < 2 * count; i++) {
             if (isChanging) {
                 String weight = "{\"weight\":" + (2 + i % 7) + "}";
-                ask(request(0, path(i % instances)).method("PATCH", HttpRequest.BodyPublishers.ofString(weight)));
+                sendAndWait(
+                        request(0, path(i % instances)).method("PATCH", HttpRequest.BodyPublishers.ofString(weight)));
             }
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             long before = cpuMicros();
-            ask(request(0, question.path).header("accept", question.accept).header("accept-encoding", "gzip"));
+            sendAndWait(request(0, query.path).header("accept", query.accept).header("accept-encoding", "gzip"));
             if (i >= count) {
-                micros += cpuMicros() - before - idleShare * (System.nanoTime() - begun) / 1e3;
+                micros += cpuMicros() - before - idleShare * (System.nanoTime() - startNanos) / 1e3;
             }
         }
         return micros / count;
     }
 
     /** Measures the members' idle CPU usage, which is subtracted from the cost of queries. */
-    void rest(Duration time) throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+    void measureIdleCpu(Duration time) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
         long before = cpuMicros();
         TimeUnit.NANOSECONDS.sleep(time.toNanos());
-        idleShare = (cpuMicros() - before) * 1e3 / (System.nanoTime() - begun);
+        idleShare = (cpuMicros() - before) * 1e3 / (System.nanoTime() - startNanos);
     }
 
-    private void ask(HttpRequest.Builder request) throws IOException, InterruptedException {
+    private void sendAndWait(HttpRequest.Builder request) throws IOException, InterruptedException {
         int status = http.send(request.build(), HttpResponse.BodyHandlers.discarding())
                 .statusCode();
         if (status != 200) {
@@ -132,23 +132,23 @@ final class FleetLoad {
     private HttpRequest.Builder request(int client, String path) {
         Member member = cluster.members().get(client % cluster.members().size());
         return HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + member.client().getPort() + path))
+                        URI.create("http://127.0.0.1:" + member.clientAddress().getPort() + path))
                 .timeout(Duration.ofMinutes(1));
     }
 
-    private void send(HttpRequest.Builder request, Semaphore room) throws InterruptedException {
-        room.acquire();
+    private void send(HttpRequest.Builder request, Semaphore permits) throws InterruptedException {
+        permits.acquire();
         var unused = http.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
                 .whenComplete((response, failure) -> {
                     if (failure != null || response.statusCode() >= 300) {
                         failures.incrementAndGet();
                     }
-                    room.release();
+                    permits.release();
                 });
     }
 
-    private void finish(Semaphore room) throws IOException, InterruptedException {
-        room.acquire(UNDER_WAY);
+    private void awaitResponses(Semaphore permits) throws IOException, InterruptedException {
+        permits.acquire(MAX_IN_FLIGHT);
         if (failures.get() > 0) {
             throw new IOException(failures + " requests failed");
         }

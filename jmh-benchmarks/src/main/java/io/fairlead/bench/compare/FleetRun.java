@@ -1,7 +1,7 @@
 package io.fairlead.bench.compare;
 
 import io.fairlead.bench.measure.JvmMemory;
-import io.fairlead.bench.measure.MetricsPage;
+import io.fairlead.bench.measure.MetricsScraper;
 import io.fairlead.bench.measure.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ final class FleetRun {
         voters = cluster.members();
     }
 
-    private void burst(
+    private void measureBurst(
             String name,
             List<Member> targets,
             int clients,
@@ -48,9 +48,9 @@ final class FleetRun {
             int to,
             IntFunction<BlockingHttp.Request> requests)
             throws IOException, InterruptedException {
-        long changes = MetricsPage.leaderChanges(voters.get(0).client());
+        long changes = MetricsScraper.leaderChanges(voters.get(0).clientAddress());
         Map<String, Object> figures = RequestBurst.run(targets, voters, clients, from, to, requests);
-        figures.put("leader_changes", MetricsPage.leaderChanges(voters.get(0).client()) - changes);
+        figures.put("leader_changes", MetricsScraper.leaderChanges(voters.get(0).clientAddress()) - changes);
         rows.accept(name, figures);
     }
 
@@ -64,7 +64,7 @@ final class FleetRun {
         }
         for (long section = 0; section < SECTIONS; section++) {
             int to = (int) (instances * (section + 1) / SECTIONS);
-            burst(
+            measureBurst(
                     "register up to " + to,
                     voters,
                     CLIENTS,
@@ -84,14 +84,14 @@ final class FleetRun {
 
     void sendHeartbeats() throws IOException, InterruptedException {
         int count = Math.min(instances, HEARTBEAT_INSTANCES);
-        burst("heartbeat, warm-up", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
-        burst("heartbeat", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
+        measureBurst("heartbeat, warm-up", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
+        measureBurst("heartbeat", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
     }
 
-    void loseAndRegisterAgain() throws IOException, InterruptedException {
+    void deregisterAndReregister() throws IOException, InterruptedException {
         int count = Math.min(instances, OUTAGE_INSTANCES);
-        burst("deregister", voters, CLIENTS, 0, count, fleet::deregister);
-        burst(
+        measureBurst("deregister", voters, CLIENTS, 0, count, fleet::deregister);
+        measureBurst(
                 "register again, " + OUTAGE_CLIENTS + " clients",
                 voters,
                 OUTAGE_CLIENTS,
@@ -106,7 +106,7 @@ final class FleetRun {
 
     void fetchAllThroughEureka() throws IOException, InterruptedException {
         String headers = "Accept: application/json\r\nAccept-Encoding: gzip\r\n";
-        burst(
+        measureBurst(
                 "full Eureka fetch",
                 List.of(follower()),
                 1,
@@ -123,7 +123,7 @@ final class FleetRun {
         size.put("live_heap_mib", heapBytes >> 20);
         size.put("heap_bytes_each", heapBytes / instances);
         size.put("peak_resident_mib", ProcessUsage.of(follower.pid()).peakResidentBytes() >> 20);
-        try (Stream<Path> files = Files.walk(follower.log().resolveSibling("data"))) {
+        try (Stream<Path> files = Files.walk(follower.logFile().resolveSibling("data"))) {
             size.put("disk_mib", files.mapToLong(file -> file.toFile().length()).sum() >> 20);
         }
         rows.accept("size of a member", size);
@@ -147,18 +147,19 @@ final class FleetRun {
     private void reportStart(String name, Member started, long startNanos) throws IOException {
         ProcessUsage usage = ProcessUsage.of(started.pid());
         Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("seconds", RequestBurst.rounded((System.nanoTime() - startNanos) / 1e9));
-        figures.put("cpu_seconds", RequestBurst.rounded(usage.cpuMicros() / 1e6));
+        figures.put("seconds", RequestBurst.roundToOneDecimal((System.nanoTime() - startNanos) / 1e9));
+        figures.put("cpu_seconds", RequestBurst.roundToOneDecimal(usage.cpuMicros() / 1e6));
         figures.put("resident_mib", usage.residentBytes() >> 20);
         rows.accept(name, figures);
     }
 
     /** Adds learners and measures requests to them. The reported CPU time covers only the voters. */
-    void addReaders(EtcdLike product, Path directory, int count) throws IOException, InterruptedException {
+    void addLearners(EtcdCompatibleProduct product, Path directory, int count)
+            throws IOException, InterruptedException {
         int requests = Math.min(instances, 20_000);
         IntFunction<BlockingHttp.Request> lookups = number -> fleet.lookUp(number % 100 * (instances / 100));
-        burst("lookup at voters", voters, CLIENTS, 0, requests, lookups);
-        burst("register, no readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 1));
+        measureBurst("lookup at voters", voters, CLIENTS, 0, requests, lookups);
+        measureBurst("register, no readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 1));
         List<Member> readers = new ArrayList<>();
         try {
             for (int number = voters.size(); readers.size() < count; number++) {
@@ -166,9 +167,9 @@ final class FleetRun {
                 readers.add(reader);
                 awaitRegistry("new member", reader);
             }
-            burst("lookup at readers", readers, CLIENTS, 0, requests, lookups);
-            burst("heartbeat at readers", readers, CLIENTS, 0, requests, fleet::heartbeat);
-            burst("register, with readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 2));
+            measureBurst("lookup at readers", readers, CLIENTS, 0, requests, lookups);
+            measureBurst("heartbeat at readers", readers, CLIENTS, 0, requests, fleet::heartbeat);
+            measureBurst("register, with readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 2));
         } finally {
             readers.forEach(Member::kill);
         }

@@ -38,9 +38,9 @@ final class GroupOptions {
     }
 
     /** Writes the results to the {@code --out} file, if one was specified. */
-    void write(Map<String, Object> numbers) throws IOException {
+    void writeResults(Map<String, Object> results) throws IOException {
         if (out != null) {
-            ResultFiles.writeJson(out, numbers);
+            ResultFiles.writeJson(out, results);
         }
     }
 }

@@ -84,11 +84,11 @@ public final class ManyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Crowd crowd = new Crowd(watchers, leases, expiring, ttlSeconds, rate, warmUpOps, ops);
+        ScaleSettings scale = new ScaleSettings(watchers, leases, expiring, ttlSeconds, rate, warmUpOps, ops);
         List<Product> products = new ArrayList<>();
         for (String name : names) {
-            Product product = EtcdLike.named(name, group.distribution(), List.of());
-            product.check();
+            Product product = EtcdCompatibleProduct.forName(name, group.distribution(), List.of());
+            product.checkInstalled();
             products.add(product);
         }
         List<Outcome> outcomes = new ArrayList<>();
@@ -97,31 +97,31 @@ public final class ManyCommand implements Callable<Integer> {
             try (EventLoops loops = new EventLoops(1);
                     Cluster cluster =
                             new Cluster(product, directory.toAbsolutePath().resolve(product.name()), group.members())) {
-                outcomes.addAll(new CrowdRun(product, cluster, loops, crowd, System.out).run());
+                outcomes.addAll(new ScaleRun(product, cluster, loops, scale, System.out).run());
             }
         }
-        List<String> steps = outcomes.stream().map(Outcome::test).distinct().toList();
+        List<String> steps = outcomes.stream().map(Outcome::caseName).distinct().toList();
         new ComparisonTable(
                         new Medians(outcomes),
                         "fairlead",
                         products.stream().map(Product::name).toList())
                 .print(steps, System.out);
-        group.write(numbers(products, crowd, outcomes));
+        group.writeResults(resultsToJson(products, scale, outcomes));
         return 0;
     }
 
-    private Map<String, Object> numbers(List<Product> products, Crowd crowd, List<Outcome> outcomes) {
+    private Map<String, Object> resultsToJson(List<Product> products, ScaleSettings scale, List<Outcome> outcomes) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "many");
-        json.put("conditions", Conditions.now());
-        Map<String, Object> who = new LinkedHashMap<>();
-        products.forEach(product -> who.put(product.name(), product.describe()));
-        json.put("products", who);
+        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> descriptions = new LinkedHashMap<>();
+        products.forEach(product -> descriptions.put(product.name(), product.describe()));
+        json.put("products", descriptions);
         json.put("members", group.members());
-        json.put("watchers", crowd.watchers());
-        json.put("leases", crowd.leases());
-        json.put("expiring", crowd.expiring());
-        json.put("writes_per_second", crowd.rate());
+        json.put("watchers", scale.watchers());
+        json.put("leases", scale.leases());
+        json.put("expiring", scale.expiring());
+        json.put("writes_per_second", scale.rate());
         json.put("runs", outcomes.stream().map(Outcome::toJson).toList());
         return json;
     }

@@ -11,8 +11,8 @@ public final class Medians {
     }
 
     /** Returns the median of a metric for a product and case, or NaN if it was not measured. */
-    public double of(String product, String test, String name) {
-        double[] values = usable(product, test).stream()
+    public double median(String product, String test, String name) {
+        double[] values = usableOutcomes(product, test).stream()
                 .mapToDouble(outcome -> outcome.value(name))
                 .filter(value -> !Double.isNaN(value))
                 .sorted()
@@ -24,24 +24,24 @@ public final class Medians {
         return values.length % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
     }
 
-    private List<Outcome> usable(String product, String test) {
+    private List<Outcome> usableOutcomes(String product, String test) {
         List<Outcome> all = outcomes.stream()
                 .filter(outcome ->
-                        outcome.product().equals(product) && outcome.test().equals(test))
+                        outcome.product().equals(product) && outcome.caseName().equals(test))
                 .toList();
-        List<Outcome> free =
+        List<Outcome> unthrottled =
                 all.stream().filter(outcome -> !outcome.throttled()).toList();
-        return free.isEmpty() ? all : free;
+        return unthrottled.isEmpty() ? all : unthrottled;
     }
 
     /** Returns whether there are results and all of them come from a throttled disk. */
     public boolean isThrottled(String product, String test) {
-        List<Outcome> usable = usable(product, test);
+        List<Outcome> usable = usableOutcomes(product, test);
         return !usable.isEmpty() && usable.stream().allMatch(Outcome::throttled);
     }
 
     /** Returns the number of rounds that contribute to the median. */
     public int rounds(String product, String test) {
-        return usable(product, test).size();
+        return usableOutcomes(product, test).size();
     }
 }

@@ -13,21 +13,21 @@ final class Member {
     private final List<String> command;
     private final Map<String, String> environment;
     private final Path directory;
-    private final InetSocketAddress client;
+    private final InetSocketAddress clientAddress;
     private Process process;
 
     /**
      * Starts a server.
      *
      * @param directory the working directory, which also receives the output
-     * @param client the address for client connections
+     * @param clientAddress the address for client connections
      */
-    Member(List<String> command, Map<String, String> environment, Path directory, InetSocketAddress client)
+    Member(List<String> command, Map<String, String> environment, Path directory, InetSocketAddress clientAddress)
             throws IOException {
         this.command = List.copyOf(command);
         this.environment = Map.copyOf(environment);
         this.directory = directory;
-        this.client = client;
+        this.clientAddress = clientAddress;
         this.process = launch();
     }
 
@@ -44,8 +44,8 @@ final class Member {
         return started;
     }
 
-    InetSocketAddress client() {
-        return client;
+    InetSocketAddress clientAddress() {
+        return clientAddress;
     }
 
     long pid() {
@@ -59,9 +59,9 @@ final class Member {
     /** Repeats a request until it succeeds. */
     void awaitSuccess(BlockingHttp.Request request) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
-        while (BlockingHttp.statusOf(client, request) != 200) {
+        while (BlockingHttp.statusOf(clientAddress, request) != 200) {
             if (!isRunning() || System.nanoTime() - deadline > 0) {
-                throw new IOException("a member does not serve " + request.path() + "; see " + log());
+                throw new IOException("a member does not serve " + request.path() + "; see " + logFile());
             }
             TimeUnit.MILLISECONDS.sleep(100);
         }
@@ -73,7 +73,7 @@ final class Member {
     }
 
     /** Returns the file that receives the process's output. */
-    Path log() {
+    Path logFile() {
         return directory.resolve("output.log");
     }
 

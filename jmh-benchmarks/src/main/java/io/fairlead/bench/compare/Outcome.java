@@ -13,12 +13,12 @@ import org.HdrHistogram.Histogram;
  * The result of one product in one case and round.
  *
  * @param product the product's name
- * @param test the case's name
+ * @param caseName the case's name
  * @param round the round number
  * @param values the metrics by name
  * @param throttled whether the disk was throttled before or after the measurement
  */
-public record Outcome(String product, String test, int round, Map<String, Double> values, boolean throttled) {
+public record Outcome(String product, String caseName, int round, Map<String, Double> values, boolean throttled) {
     /** Successful operations in a second. */
     public static final String OPS = "ops_per_second";
     /** CPU time of all members per operation, in microseconds. */
@@ -43,7 +43,7 @@ public record Outcome(String product, String test, int round, Map<String, Double
         values = Map.copyOf(values);
     }
 
-    static Outcome of(String product, String test, int round, LoadResult result) {
+    static Outcome of(String product, String caseName, int round, LoadResult result) {
         Histogram latency = result.recorder().total();
         Map<String, Double> values = new LinkedHashMap<>();
         values.put(OPS, result.opsPerSecond());
@@ -57,23 +57,23 @@ public record Outcome(String product, String test, int round, Map<String, Double
                         .max()
                         .orElse(0)
                 >> 20));
-        values.put(
-                ERRORS, (double) (result.recorder().errorCount() + result.seen().lost()));
+        values.put(ERRORS, (double)
+                (result.recorder().errorCount() + result.watchStats().lost()));
         values.put(LOAD_CPU, result.perOp(result.ownCpuMicros()));
-        if (result.seen().events() > 0) {
-            Histogram delays = result.seen().delays();
-            values.put(EVENTS, result.perOp(result.seen().events()));
+        if (result.watchStats().events() > 0) {
+            Histogram delays = result.watchStats().delays();
+            values.put(EVENTS, result.perOp(result.watchStats().events()));
             values.put(DELIVERY_P50, delays.getValueAtPercentile(50) / NANOS_PER_MICRO);
             values.put(DELIVERY_P99, delays.getValueAtPercentile(99) / NANOS_PER_MICRO);
         }
-        return new Outcome(product, test, round, values, false);
+        return new Outcome(product, caseName, round, values, false);
     }
 
     /**
      * Merges measurements of equal duration. CPU costs are averaged over all operations, because flushes and garbage
      * collections occur in only some measurements. Latency percentiles are medians.
      */
-    static Outcome together(List<Outcome> turns) {
+    static Outcome merge(List<Outcome> turns) {
         Outcome last = turns.get(turns.size() - 1);
         double allOps = turns.stream().mapToDouble(turn -> turn.value(OPS)).sum();
         Map<String, Double> values = new LinkedHashMap<>();
@@ -97,24 +97,25 @@ public record Outcome(String product, String test, int round, Map<String, Double
                     });
         }
         return new Outcome(
-                last.product, last.test, last.round, values, turns.stream().anyMatch(Outcome::throttled));
+                last.product, last.caseName, last.round, values, turns.stream().anyMatch(Outcome::throttled));
     }
 
     /** Returns a copy with the disk's sync rates before and after the measurement. */
-    Outcome onDisk(double syncsBefore, double syncsAfter, boolean held) {
-        return with(
-                Map.of("disk_syncs_per_second_before", syncsBefore, "disk_syncs_per_second_after", syncsAfter), held);
+    Outcome withDiskRates(double syncsBefore, double syncsAfter, boolean wasThrottled) {
+        return withValues(
+                Map.of("disk_syncs_per_second_before", syncsBefore, "disk_syncs_per_second_after", syncsAfter),
+                wasThrottled);
     }
 
     /** Returns a copy with the given metrics added or replaced. */
-    Outcome with(Map<String, Double> more) {
-        return with(more, throttled);
+    Outcome withValues(Map<String, Double> more) {
+        return withValues(more, throttled);
     }
 
-    private Outcome with(Map<String, Double> more, boolean held) {
+    private Outcome withValues(Map<String, Double> more, boolean wasThrottled) {
         Map<String, Double> all = new LinkedHashMap<>(values);
         all.putAll(more);
-        return new Outcome(product, test, round, all, held);
+        return new Outcome(product, caseName, round, all, wasThrottled);
     }
 
     /**
@@ -129,7 +130,7 @@ public record Outcome(String product, String test, int round, Map<String, Double
         perEvent.put(CPU, (value(CPU) - unwatched.value(CPU)) / value(EVENTS));
         perEvent.put(P50, value(DELIVERY_P50));
         perEvent.put(P99, value(DELIVERY_P99));
-        return with(perEvent, throttled || unwatched.throttled);
+        return withValues(perEvent, throttled || unwatched.throttled);
     }
 
     /** Returns a metric, or NaN if there is none with this name. */
@@ -142,21 +143,21 @@ public record Outcome(String product, String test, int round, Map<String, Double
         return String.format(
                 Locale.ROOT,
                 "  %-17s %9s ops/s  %7s us CPU/op  p50 %8s us  p99 %8s us  %6s MiB  errors %.0f%s%s",
-                test,
-                text("%,.0f", value(OPS)),
-                text("%.1f", value(CPU)),
-                text("%,.0f", value(P50)),
-                text("%,.0f", value(P99)),
-                text("%,.0f", value(RSS)),
+                caseName,
+                formatValue("%,.0f", value(OPS)),
+                formatValue("%.1f", value(CPU)),
+                formatValue("%,.0f", value(P50)),
+                formatValue("%,.0f", value(P99)),
+                formatValue("%,.0f", value(RSS)),
                 value(ERRORS),
-                values.containsKey(Turns.UNWATCHED_CPU)
-                        ? text("  without watchers %.1f us", value(Turns.UNWATCHED_CPU))
+                values.containsKey(WatchCostEstimator.UNWATCHED_CPU)
+                        ? formatValue("  without watchers %.1f us", value(WatchCostEstimator.UNWATCHED_CPU))
                         : "",
                 throttled ? "  throttled disk" : "");
     }
 
     /** Formats a number, or returns a dash for NaN. */
-    static String text(String format, double value) {
+    static String formatValue(String format, double value) {
         return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, format, value);
     }
 
@@ -164,7 +165,7 @@ public record Outcome(String product, String test, int round, Map<String, Double
     public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("product", product);
-        json.put("case", test);
+        json.put("case", caseName);
         json.put("round", round);
         json.put("throttled", throttled);
         values.entrySet().stream().sorted(Map.Entry.comparingByKey()).forEach(e -> json.put(e.getKey(), e.getValue()));

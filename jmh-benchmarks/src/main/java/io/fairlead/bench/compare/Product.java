@@ -21,7 +21,7 @@ interface Product {
      *
      * @throws IOException if it is not; the message says what to install or build
      */
-    void check() throws IOException;
+    void checkInstalled() throws IOException;
 
     /**
      * Starts a cluster member.
@@ -36,7 +36,7 @@ interface Product {
     default void prepare(Member leader) throws IOException {}
 
     /** Returns whether the plaintext client ports accept unauthenticated etcd transactions. */
-    default boolean takesTransactions() {
+    default boolean supportsTransactions() {
         return false;
     }
 
@@ -49,6 +49,6 @@ interface Product {
     boolean isLeader(Member member);
 
     /** Returns a factory for client sessions that use the product's protocol. */
-    SessionFactory sessions(
+    SessionFactory sessionFactory(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload);
 }

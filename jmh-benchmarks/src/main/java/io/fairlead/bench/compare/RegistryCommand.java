@@ -65,47 +65,47 @@ public final class RegistryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Product fairlead = EtcdLike.named("fairlead", group.distribution(), List.of());
-        fairlead.check();
+        Product fairlead = EtcdCompatibleProduct.forName("fairlead", group.distribution(), List.of());
+        fairlead.checkInstalled();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "registry");
-        json.put("conditions", Conditions.now());
+        json.put("conditions", Conditions.captureEnvironment());
         json.put("describe", fairlead.describe());
         json.put("members", group.members());
         json.put("instances", instances);
         try (Cluster cluster = new Cluster(fairlead, directory.toAbsolutePath(), group.members())) {
             for (Member member : cluster.members()) {
-                Cluster.awaitLevel(member);
+                Cluster.awaitCaughtUp(member);
             }
             FleetLoad load = new FleetLoad(cluster, instances);
             load.register();
             load.warmUp(warmUpOps);
-            double share = load.heartbeats(rounds, Duration.ofSeconds(heartbeatSeconds));
+            double share = load.measureHeartbeats(rounds, Duration.ofSeconds(heartbeatSeconds));
             System.out.printf(Locale.ROOT, "heartbeats: %.1f %% of a core%n", 100 * share);
             json.put("heartbeats_core_share", share);
-            load.rest(Duration.ofSeconds(10));
+            load.measureIdleCpu(Duration.ofSeconds(10));
             List<Map<String, Object>> runs = new ArrayList<>();
             json.put("runs", runs);
-            for (FleetLoad.Question question : FleetLoad.QUESTIONS) {
-                double same = load.fetches(question, fetches, false);
-                double changed = load.fetches(question, Math.max(1, fetches / 4), true);
+            for (FleetLoad.Query query : FleetLoad.QUERIES) {
+                double same = load.measureQuery(query, fetches, false);
+                double changed = load.measureQuery(query, Math.max(1, fetches / 4), true);
                 System.out.printf(
                         Locale.ROOT,
                         "%-40s %6.2f ms of CPU, %6.2f ms after a registry change%n",
-                        question.name(),
+                        query.name(),
                         same / 1e3,
                         changed / 1e3);
-                runs.add(run(question, "has not changed", same));
-                runs.add(run(question, "has changed", changed));
+                runs.add(resultRow(query, "has not changed", same));
+                runs.add(resultRow(query, "has changed", changed));
             }
         }
-        group.write(json);
+        group.writeResults(json);
         return 0;
     }
 
-    private static Map<String, Object> run(FleetLoad.Question question, String registry, double micros) {
+    private static Map<String, Object> resultRow(FleetLoad.Query query, String registry, double micros) {
         Map<String, Object> run = new LinkedHashMap<>();
-        run.put("case", question.name());
+        run.put("case", query.name());
         run.put("registry", registry);
         run.put("server_cpu_us_per_op", micros);
         return run;

@@ -45,7 +45,7 @@ final class RequestBurst {
         long startNanos = System.nanoTime();
         List<Thread> threads = IntStream.range(0, clients)
                 .mapToObj(client -> new Thread(
-                        () -> burst.send(targets.get(client % targets.size()).client())))
+                        () -> burst.send(targets.get(client % targets.size()).clientAddress())))
                 .toList();
         threads.forEach(Thread::start);
         for (Thread thread : threads) {
@@ -54,7 +54,7 @@ final class RequestBurst {
         long nanos = System.nanoTime() - startNanos;
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("requests", to - from);
-        figures.put("seconds", rounded(nanos / 1e9));
+        figures.put("seconds", roundToOneDecimal(nanos / 1e9));
         figures.put("per_second", (to - from) * 1_000_000_000L / nanos);
         figures.put("cpu_us_each", (cpuMicros(measured) - cpuBefore) / (to - from));
         putPercentiles(burst.micros, figures);
@@ -63,12 +63,12 @@ final class RequestBurst {
     }
 
     static void putPercentiles(Histogram micros, Map<String, Object> figures) {
-        figures.put("p50_ms", rounded(micros.getValueAtPercentile(50) / 1e3));
-        figures.put("p99_ms", rounded(micros.getValueAtPercentile(99) / 1e3));
-        figures.put("max_ms", rounded(micros.getMaxValue() / 1e3));
+        figures.put("p50_ms", roundToOneDecimal(micros.getValueAtPercentile(50) / 1e3));
+        figures.put("p99_ms", roundToOneDecimal(micros.getValueAtPercentile(99) / 1e3));
+        figures.put("max_ms", roundToOneDecimal(micros.getMaxValue() / 1e3));
     }
 
-    static double rounded(double value) {
+    static double roundToOneDecimal(double value) {
         return Math.round(value * 10) / 10.0;
     }
 

@@ -17,7 +17,7 @@ final class RollingDeployment {
     private static final int INSTANCES = 5_000;
     private static final int SUBSCRIBERS = 1_000;
     private static final int CLIENTS = 10;
-    private static final int PATIENCE_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 120;
     private static final Fleet FLEET = new Fleet("deployed", 100);
     private static final Pattern EVENT_TIME = Pattern.compile("data: ?\\{\"revision\":\\d+,\"atMillis\":(\\d+)");
 
@@ -40,12 +40,12 @@ final class RollingDeployment {
         try {
             for (int i = 0; i < SUBSCRIBERS; i++) {
                 BlockingHttp stream =
-                        new BlockingHttp(members.get(i % members.size()).client());
+                        new BlockingHttp(members.get(i % members.size()).clientAddress());
                 streams.add(stream);
                 String service = FLEET.service(i * FLEET.perService() % INSTANCES);
-                new Thread(() -> follow(stream, service)).start();
+                new Thread(() -> consumeEvents(stream, service)).start();
             }
-            if (!subscribed.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!subscribed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException(subscribed.getCount() + " event streams have not started");
             }
             int services = INSTANCES / FLEET.perService();
@@ -54,7 +54,7 @@ final class RollingDeployment {
                 int number = step / 2 % services * FLEET.perService() + step / 2 / services;
                 return step % 2 == 0 ? FLEET.register(number, 1) : FLEET.deregister(number);
             });
-            figures.put("missing_events", missing.await(PATIENCE_SECONDS, TimeUnit.SECONDS) ? 0 : missing.getCount());
+            figures.put("missing_events", missing.await(TIMEOUT_SECONDS, TimeUnit.SECONDS) ? 0 : missing.getCount());
             RequestBurst.putPercentiles(delayMicros, figures);
             return figures;
         } finally {
@@ -64,7 +64,7 @@ final class RollingDeployment {
         }
     }
 
-    private void follow(BlockingHttp stream, String service) {
+    private void consumeEvents(BlockingHttp stream, String service) {
         AtomicBoolean hasStarted = new AtomicBoolean();
         String path = "/registry/v1/events?service=" + service;
         try {

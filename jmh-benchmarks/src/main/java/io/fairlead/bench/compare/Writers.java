@@ -86,13 +86,13 @@ final class Writers {
         void begin() {
             if (!stopped) {
                 sentNanos = System.nanoTime();
-                session.issue(Operation.PUT, nextKey++, this);
+                session.sendRequest(Operation.PUT, nextKey++, this);
                 session.flush();
             }
         }
 
         @Override
-        public void onAnswer(boolean found) {
+        public void onResponse(boolean found) {
             onSuccess();
             loop.execute(this::begin); // Defer the next write, because a synchronous completion would recurse.
         }

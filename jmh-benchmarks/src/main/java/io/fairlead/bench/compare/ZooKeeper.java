@@ -39,7 +39,7 @@ final class ZooKeeper implements Product {
     }
 
     @Override
-    public void check() throws IOException {
+    public void checkInstalled() throws IOException {
         if (!Files.isReadable(JAR)) {
             throw new IOException("cannot find " + JAR + "; install it with: apt-get install zookeeper");
         }
@@ -77,19 +77,19 @@ final class ZooKeeper implements Product {
 
     @Override
     public boolean isLeader(Member member) {
-        try (Socket socket =
-                new Socket(InetAddress.getLoopbackAddress(), member.client().getPort())) {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), member.clientAddress().getPort())) {
             socket.setSoTimeout(1000);
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            return answer.contains("Mode: leader") || answer.contains("Mode: standalone");
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            return response.contains("Mode: leader") || response.contains("Mode: standalone");
         } catch (IOException e) {
             return false; // The server does not respond.
         }
     }
 
     @Override
-    public SessionFactory sessions(
+    public SessionFactory sessionFactory(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload) {
         return new ZooKeeperSessions(channelType, endpoints, workload);
     }

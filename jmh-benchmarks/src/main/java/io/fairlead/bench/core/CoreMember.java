@@ -3,8 +3,8 @@ package io.fairlead.bench.core;
 import io.fairlead.raft.core.Outbox;
 import io.fairlead.raft.core.PersistBatch;
 import io.fairlead.raft.core.RaftServer;
-import io.fairlead.raft.core.Restored;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.core.ServerSettings;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
@@ -29,7 +29,7 @@ final class CoreMember implements Outbox {
     private final ArrayDeque<RaftMessage> network;
     private long written;
     private long reportedWritten;
-    private long applied;
+    private long appliedIndex;
     private long reportedApplied;
 
     CoreMember(long id, Configuration configuration, ArrayDeque<RaftMessage> network) {
@@ -45,7 +45,7 @@ final class CoreMember implements Outbox {
                         256L << 20,
                         64L << 20,
                         1L << 20),
-                new Restored(
+                new RestoredState(
                         HardState.INITIAL,
                         EntryId.ZERO,
                         EntryId.ZERO,
@@ -65,21 +65,21 @@ final class CoreMember implements Outbox {
     }
 
     /** Returns the index of the last applied entry. */
-    long applied() {
-        return applied;
+    long appliedIndex() {
+        return appliedIndex;
     }
 
     /** Flushes the core's outputs, and reports completed writes and applies until none are left. */
-    void finish(long now) {
+    void finishStep(long now) {
         server.flush(now);
-        while (reportedWritten < written || reportedApplied < applied) {
+        while (reportedWritten < written || reportedApplied < appliedIndex) {
             if (reportedWritten < written) {
                 reportedWritten = written;
                 server.onPersisted(written, now);
             }
-            if (reportedApplied < applied) {
-                reportedApplied = applied;
-                server.onApplied(applied, now);
+            if (reportedApplied < appliedIndex) {
+                reportedApplied = appliedIndex;
+                server.onApplied(appliedIndex, now);
             }
             server.flush(now);
         }
@@ -93,12 +93,12 @@ final class CoreMember implements Outbox {
     @Override
     public void persist(PersistBatch batch) {
         written = batch.number();
-        network.addAll(batch.afterwards());
+        network.addAll(batch.messagesAfterSync());
     }
 
     @Override
     public void apply(long from, long to, List<Entry> entries) {
-        applied = to;
+        appliedIndex = to;
     }
 
     @Override
@@ -107,18 +107,18 @@ final class CoreMember implements Outbox {
     }
 
     @Override
-    public void readReady(long readId, long index) {}
+    public void onReadReady(long readId, long index) {}
 
     @Override
-    public void readRefused(long readId, Refusal refusal) {}
+    public void onReadRejected(long readId, Refusal refusal) {}
 
     @Override
-    public void proposalRefused(long source, long sequence, Refusal refusal) {
+    public void onProposalRejected(long source, long sequence, Refusal refusal) {
         throw new IllegalStateException("proposal " + sequence + " was refused: " + refusal);
     }
 
     @Override
-    public void snapshotNeeded(long peer, long atLeast) {}
+    public void requestSnapshot(long peer, long atLeast) {}
 
     @Override
     public void fetchSnapshot(long from, SnapshotMeta snapshot) {}
@@ -127,17 +127,17 @@ final class CoreMember implements Outbox {
     public void installSnapshot(SnapshotMeta snapshot) {}
 
     @Override
-    public void repaired(String why) {}
+    public void onRepairFinished(String reason) {}
 
     @Override
-    public void foundersAwaited(SortedSet<Long> founders) {}
+    public void onBootstrapWaiting(SortedSet<Long> initialMembers) {}
 
     @Override
-    public void roleChanged(String role, long term, long leader, String why) {}
+    public void onRoleChanged(String role, long term, long leader, String reason) {}
 
     @Override
-    public void configurationChanged(Configuration configuration, EntryId at, boolean committed) {}
+    public void onConfigurationChanged(Configuration configuration, EntryId at, boolean committed) {}
 
     @Override
-    public void changeEnded(long changeId, Refusal refusal, String why) {}
+    public void onChangeFinished(long changeId, Refusal refusal, String reason) {}
 }

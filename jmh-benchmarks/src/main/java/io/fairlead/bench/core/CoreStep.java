@@ -57,10 +57,10 @@ public class CoreStep {
             members.add(new CoreMember(id, configuration, network));
         }
         RaftServer first = members.get(0).server();
-        while (!first.isReady()) {
+        while (!first.isLeaderReady()) {
             now = first.nextDeadlineNanos();
             first.onTick(now);
-            members.get(0).finish(now);
+            members.get(0).finishStep(now);
             deliverAll();
         }
     }
@@ -74,7 +74,7 @@ public class CoreStep {
         while ((message = network.poll()) != null) {
             CoreMember to = member(message.to());
             to.server().onMessage(message, now);
-            to.finish(now);
+            to.finishStep(now);
         }
     }
 
@@ -84,12 +84,12 @@ public class CoreStep {
         for (int i = 0; i < count; i++) {
             leader.server().propose(newEntry(), now);
         }
-        leader.finish(now);
+        leader.finishStep(now);
         deliverAll();
         long index = leader.server().lastIndex();
         for (CoreMember member : members) {
-            if (member.applied() != index) {
-                throw new IllegalStateException("applied " + member.applied() + " of " + index);
+            if (member.appliedIndex() != index) {
+                throw new IllegalStateException("applied " + member.appliedIndex() + " of " + index);
             }
         }
         return index;

@@ -1,7 +1,7 @@
 package io.fairlead.bench.embedded;
 
 import io.fairlead.bench.embedded.EmbeddedGroup.Variant;
-import io.fairlead.bench.embedded.Peers.Peer;
+import io.fairlead.bench.embedded.LibraryCatalog.Library;
 import io.fairlead.bench.measure.DiskProbe;
 import io.fairlead.bench.report.Conditions;
 import io.fairlead.bench.report.ResultFiles;
@@ -87,7 +87,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
             names = "--patience",
             defaultValue = "300",
             description = "Seconds after which a JVM is killed (default: ${DEFAULT-VALUE}).")
-    private long patienceSeconds;
+    private long timeoutSeconds;
 
     @Option(names = "--out", paramLabel = "FILE", description = "File for all results, in JSON.")
     private @Nullable Path out;
@@ -96,20 +96,20 @@ public final class EmbeddedCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Peers known = new Peers(Path.of(System.getProperty("bench.home", "jmh-benchmarks")));
-        List<Peer> chosen = new ArrayList<>();
+        LibraryCatalog known = new LibraryCatalog(Path.of(System.getProperty("bench.home", "jmh-benchmarks")));
+        List<Library> chosen = new ArrayList<>();
         for (String library : libraries) {
             chosen.add(known.find(library));
         }
-        depths.forEach(Depth::parse);
+        depths.forEach(LoadLevel::parse);
         DiskProbe probe = new DiskProbe(directory);
         System.out.printf(Locale.ROOT, "disk: %,.0f syncs/s%n", probe.syncsPerSecond());
         List<EmbeddedResult> results = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             for (Variant variant : variants) {
                 for (int size : sizes) {
-                    for (Peer peer : chosen) {
-                        results.addAll(runOne(peer, variant, size, round, probe));
+                    for (Library peer : chosen) {
+                        results.addAll(measureLibrary(peer, variant, size, round, probe));
                     }
                 }
             }
@@ -121,23 +121,23 @@ public final class EmbeddedCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<EmbeddedResult> runOne(Peer peer, Variant variant, int size, int round, DiskProbe probe)
+    private List<EmbeddedResult> measureLibrary(Library peer, Variant variant, int size, int round, DiskProbe probe)
             throws IOException, InterruptedException {
         probe.awaitRecovery(RECOVERY_MILLIS);
         double before = probe.syncsPerSecond();
-        List<Map<String, Double>> lines = fork(peer, variant, size);
+        List<Map<String, Double>> lines = runInNewJvm(peer, variant, size);
         double after = probe.syncsPerSecond();
         boolean throttled = variant != Variant.MEMORY && (probe.isThrottled(before) || probe.isThrottled(after));
         List<EmbeddedResult> results = new ArrayList<>();
         for (Map<String, Double> values : lines) {
             EmbeddedResult result = new EmbeddedResult(peer.name(), variant, round, throttled, values);
             results.add(result);
-            show(result, before, after);
+            printResult(result, before, after);
         }
         return results;
     }
 
-    private void show(EmbeddedResult result, double before, double after) {
+    private void printResult(EmbeddedResult result, double before, double after) {
         System.out.printf(
                 Locale.ROOT,
                 "round %d %-10s %-24s %,9.0f/s %8.2f us CPU %,7.0f B  p50 %,7.0f us  p99 %,8.0f us  disk %,.0f/%,.0f%s%s%n",
@@ -168,7 +168,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
         }
     }
 
-    private List<Map<String, Double>> fork(Peer peer, Variant variant, int size)
+    private List<Map<String, Double>> runInNewJvm(Library peer, Variant variant, int size)
             throws IOException, InterruptedException {
         Path data = directory.toAbsolutePath().resolve(peer.name());
         ResultFiles.deleteAll(data);
@@ -189,9 +189,9 @@ public final class EmbeddedCommand implements Callable<Integer> {
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        Thread watchdog = watchdog(process);
+        Thread watchdog = startWatchdog(process);
         try {
-            return read(process, peer.name() + " " + variant);
+            return readResults(process, peer.name() + " " + variant);
         } finally {
             watchdog.interrupt();
             process.destroyForcibly().waitFor();
@@ -199,11 +199,11 @@ public final class EmbeddedCommand implements Callable<Integer> {
         }
     }
 
-    private Thread watchdog(Process process) {
+    private Thread startWatchdog(Process process) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        if (!process.waitFor(patienceSeconds, TimeUnit.SECONDS)) {
+                        if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
                             process.destroyForcibly();
                         }
                     } catch (InterruptedException e) {
@@ -216,21 +216,21 @@ public final class EmbeddedCommand implements Callable<Integer> {
         return thread;
     }
 
-    private List<Map<String, Double>> read(Process process, String who) throws IOException {
+    private List<Map<String, Double>> readResults(Process process, String label) throws IOException {
         List<Map<String, Double>> lines = new ArrayList<>();
         try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                if (line.startsWith(EmbeddedRunner.MARK)) {
-                    lines.add(EmbeddedResult.parse(line.substring(EmbeddedRunner.MARK.length())));
+                if (line.startsWith(EmbeddedRunner.RESULT_PREFIX)) {
+                    lines.add(EmbeddedResult.parse(line.substring(EmbeddedRunner.RESULT_PREFIX.length())));
                 } else if (line.startsWith(EmbeddedRunner.DESCRIPTION)) {
-                    descriptions.put(who, line.substring(EmbeddedRunner.DESCRIPTION.length()));
+                    descriptions.put(label, line.substring(EmbeddedRunner.DESCRIPTION.length()));
                 } else if (line.equals(EmbeddedRunner.UNSUPPORTED)) {
                     return List.of();
                 }
             }
         }
         if (lines.size() < depths.size()) {
-            System.out.println(who + " ended after " + lines.size() + " of " + depths.size() + " measurements");
+            System.out.println(label + " ended after " + lines.size() + " of " + depths.size() + " measurements");
         }
         return lines;
     }
@@ -238,7 +238,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
     private void write(Path file, List<EmbeddedResult> results) throws IOException {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "embedded");
-        json.put("conditions", Conditions.now());
+        json.put("conditions", Conditions.captureEnvironment());
         json.put("jvm_flags", String.join(" ", jvmFlags));
         json.put("libraries", descriptions);
         json.put("depths", depths);

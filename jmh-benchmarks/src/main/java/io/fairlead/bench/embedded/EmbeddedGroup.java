@@ -34,20 +34,20 @@ public interface EmbeddedGroup {
      *
      * @param command the command, which the caller must not modify until {@code done} is called
      */
-    void propose(byte[] command, Done done);
+    void propose(byte[] command, ProposalListener done);
 
     /** Returns the number of commands that each member's state machine has applied. */
-    long[] applied();
+    long[] appliedCounts();
 
     /** Stops all members. */
     void stop() throws Exception;
 
     /** A callback that receives the outcome of a proposal exactly once. */
-    interface Done {
+    interface ProposalListener {
         /** Called when the proposal is committed and applied on the leader. */
-        void applied();
+        void appliedCounts();
 
         /** Called when the proposal has failed. */
-        void failed(Throwable cause);
+        void onFailed(Throwable cause);
     }
 }

@@ -12,21 +12,22 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures one library in this JVM. For each concurrency level, it prints {@value #MARK} followed by {@code name=value}
+ * Measures one library in this JVM. For each concurrency level, it prints {@value #RESULT_PREFIX} followed by {@code name=value}
  * pairs.
  *
  * <p>The arguments are the class, the variant, the directory, the command size, and the concurrency levels in the
- * format of {@link Depth#parse}.
+ * format of {@link LoadLevel#parse}.
  */
 public final class EmbeddedRunner {
-    static final String MARK = "@@result ";
+    static final String RESULT_PREFIX = "@@result ";
     static final String DESCRIPTION = "@@describe ";
     static final String UNSUPPORTED = "@@unsupported";
 
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long RETRY_MILLIS = 10;
-    private static final Executor LATER = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    private static final Executor RETRY_EXECUTOR =
+            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
 
     private EmbeddedRunner() {}
 
@@ -38,9 +39,9 @@ public final class EmbeddedRunner {
                 .newInstance();
         Variant variant = Variant.valueOf(arguments[1]);
         int commandBytes = Integer.parseInt(arguments[3]);
-        List<Depth> depths = new ArrayList<>();
+        List<LoadLevel> depths = new ArrayList<>();
         for (String depth : Arrays.asList(arguments).subList(4, arguments.length)) {
-            depths.add(Depth.parse(depth));
+            depths.add(LoadLevel.parse(depth));
         }
         if (!group.supports(variant)) {
             System.out.println(UNSUPPORTED);
@@ -49,8 +50,8 @@ public final class EmbeddedRunner {
         group.start(variant, Path.of(arguments[2]));
         System.out.println(DESCRIPTION + group.describe(variant));
         long proposed = 0;
-        for (Depth depth : depths) {
-            System.out.println(MARK + measure(group, depth, commandBytes));
+        for (LoadLevel depth : depths) {
+            System.out.println(RESULT_PREFIX + measure(group, depth, commandBytes));
             proposed += depth.warmUp() + depth.measured();
         }
         checkApplied(group, proposed);
@@ -58,54 +59,62 @@ public final class EmbeddedRunner {
         System.exit(0);
     }
 
-    private static String measure(EmbeddedGroup group, Depth depth, int commandBytes) throws InterruptedException {
-        Pump pump = new Pump(group, depth, commandBytes, LATER);
-        pump.start();
-        while (pump.completed() < depth.warmUp()) {
+    private static String measure(EmbeddedGroup group, LoadLevel depth, int commandBytes) throws InterruptedException {
+        ProposalDriver driver = new ProposalDriver(group, depth, commandBytes, RETRY_EXECUTOR);
+        driver.start();
+        while (driver.completedCount() < depth.warmUp()) {
             TimeUnit.MICROSECONDS.sleep(500);
         }
-        long countBefore = pump.completed();
-        Resources before = Resources.now();
+        long countBefore = driver.completedCount();
+        ResourceUsage before = ResourceUsage.now();
         // End the measurement while the full number of proposals is still in flight.
         long end = depth.warmUp() + depth.measured() - depth.inFlight();
-        while (pump.completed() < end) {
+        while (driver.completedCount() < end) {
             TimeUnit.MICROSECONDS.sleep(500);
         }
-        long count = Math.max(1, pump.completed() - countBefore);
-        Resources after = Resources.now();
-        pump.await();
-        Throwable failure = pump.lastFailure();
+        long count = Math.max(1, driver.completedCount() - countBefore);
+        ResourceUsage after = ResourceUsage.now();
+        driver.await();
+        Throwable failure = driver.lastFailure();
         if (failure != null) {
             System.err.println("the last failure: " + failure);
         }
-        return line(depth, commandBytes, pump, count, before, after);
+        return formatResult(depth, commandBytes, driver, count, before, after);
     }
 
-    private static String line(
-            Depth depth, int commandBytes, Pump pump, long count, Resources before, Resources after) {
-        long[] sorted = pump.sortedLatencies();
+    private static String formatResult(
+            LoadLevel depth,
+            int commandBytes,
+            ProposalDriver driver,
+            long count,
+            ResourceUsage before,
+            ResourceUsage after) {
+        long[] sorted = driver.sortedLatencies();
         StringBuilder line = new StringBuilder();
-        add(line, "depth", depth.inFlight());
-        add(line, "command_bytes", commandBytes);
-        add(line, "commits_per_second", count * 1e9 / (after.nanoTime() - before.nanoTime()));
-        add(line, "cpu_us_per_commit", (after.cpuNanos() - before.cpuNanos()) / 1e3 / count);
-        add(line, "allocated_bytes_per_commit", (double) (after.allocatedBytes() - before.allocatedBytes()) / count);
-        add(line, "gc_ms", (double) (after.gcMillis() - before.gcMillis()));
+        appendMetric(line, "depth", depth.inFlight());
+        appendMetric(line, "command_bytes", commandBytes);
+        appendMetric(line, "commits_per_second", count * 1e9 / (after.nanoTime() - before.nanoTime()));
+        appendMetric(line, "cpu_us_per_commit", (after.cpuNanos() - before.cpuNanos()) / 1e3 / count);
+        appendMetric(
+                line,
+                "allocated_bytes_per_commit",
+                (double) (after.allocatedBytes() - before.allocatedBytes()) / count);
+        appendMetric(line, "gc_ms", (double) (after.gcMillis() - before.gcMillis()));
         for (double percent : new double[] {50, 99, 99.9, 100}) {
             String name = percent == 100 ? "max" : "p" + (percent == 99.9 ? "99.9" : Integer.toString((int) percent));
-            add(line, name + "_us", Pump.percentile(sorted, percent) / 1e3);
+            appendMetric(line, name + "_us", ProposalDriver.percentile(sorted, percent) / 1e3);
         }
-        add(line, "failures", (double) pump.failures());
+        appendMetric(line, "failures", (double) driver.failures());
         for (Map.Entry<String, Long> thread : after.threadCpuNanosSince(before).entrySet()) {
             double micros = thread.getValue() / 1e3 / count;
             if (micros >= 0.01) {
-                add(line, "cpu_us/" + thread.getKey().replace(' ', '_').replace('=', ':'), micros);
+                appendMetric(line, "cpu_us/" + thread.getKey().replace(' ', '_').replace('=', ':'), micros);
             }
         }
         return line.toString();
     }
 
-    private static void add(StringBuilder line, String name, double value) {
+    private static void appendMetric(StringBuilder line, String name, double value) {
         line.append(line.length() == 0 ? "" : " ")
                 .append(name)
                 .append('=')
@@ -115,10 +124,10 @@ public final class EmbeddedRunner {
     /** Warns unless every member has applied all commands, because the measured throughput would then be misleading. */
     private static void checkApplied(EmbeddedGroup group, long proposed) throws InterruptedException {
         long deadline = System.nanoTime() + CATCH_UP_NANOS;
-        while (Arrays.stream(group.applied()).anyMatch(count -> count < proposed)) {
+        while (Arrays.stream(group.appliedCounts()).anyMatch(count -> count < proposed)) {
             if (System.nanoTime() > deadline) {
                 System.err.println(
-                        "of " + proposed + " commands, members have applied " + Arrays.toString(group.applied()));
+                        "of " + proposed + " commands, members have applied " + Arrays.toString(group.appliedCounts()));
                 return;
             }
             TimeUnit.MILLISECONDS.sleep(10);

@@ -17,10 +17,10 @@ final class EmbeddedTable {
 
     /** Returns the median of a metric. Runs on a throttled disk are used only if there are no others. */
     double median(String key, String library, String name) {
-        List<EmbeddedResult> all = of(key, library);
-        List<EmbeddedResult> free =
+        List<EmbeddedResult> all = resultsFor(key, library);
+        List<EmbeddedResult> unthrottled =
                 all.stream().filter(result -> !result.throttled()).toList();
-        double[] values = (free.isEmpty() ? all : free)
+        double[] values = (unthrottled.isEmpty() ? all : unthrottled)
                 .stream().mapToDouble(result -> result.value(name)).sorted().toArray();
         if (values.length == 0) {
             return Double.NaN;
@@ -29,7 +29,7 @@ final class EmbeddedTable {
         return values.length % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
     }
 
-    private List<EmbeddedResult> of(String key, String library) {
+    private List<EmbeddedResult> resultsFor(String key, String library) {
         return results.stream()
                 .filter(result -> result.key().equals(key) && result.library().equals(library))
                 .toList();
@@ -47,7 +47,7 @@ final class EmbeddedTable {
         }
         for (String key : keys) {
             for (String library : libraries) {
-                if (!of(key, library).isEmpty()) {
+                if (!resultsFor(key, library).isEmpty()) {
                     out.printf(
                             Locale.ROOT,
                             "%-26s %-10s %,12.0f %10.2f %,10.0f %,10.0f %,10.0f%s%n",
@@ -58,14 +58,14 @@ final class EmbeddedTable {
                             median(key, library, "allocated_bytes_per_commit"),
                             median(key, library, "p50_us"),
                             median(key, library, "p99_us"),
-                            mark(key, library));
+                            warningSuffix(key, library));
                 }
             }
         }
     }
 
-    private String mark(String key, String library) {
-        List<EmbeddedResult> all = of(key, library);
+    private String warningSuffix(String key, String library) {
+        List<EmbeddedResult> all = resultsFor(key, library);
         double failures = Arrays.stream(
                         all.stream().mapToDouble(r -> r.value("failures")).toArray())
                 .sum();

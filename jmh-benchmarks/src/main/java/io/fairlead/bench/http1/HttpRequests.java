@@ -9,7 +9,7 @@ import java.util.Base64;
 public interface HttpRequests {
 
     /** Returns the complete HTTP request for an operation, as ASCII text. */
-    String of(Operation operation, long key);
+    String buildRequest(Operation operation, long key);
 
     /** Returns the put and get requests of etcd's JSON gateway. */
     static HttpRequests gateway(Workload workload) {
@@ -35,7 +35,7 @@ public interface HttpRequests {
         return (operation, key) -> {
             String service = "SERVICE-" + key / 10;
             return switch (operation) {
-                case PUT, GRANT -> request("POST /eureka/apps/" + service, instance(service, key));
+                case PUT, GRANT -> request("POST /eureka/apps/" + service, instanceJson(service, key));
                 case RENEW -> request("PUT /eureka/apps/" + service + "/i" + key + "?status=UP", "");
                 case GET -> request("GET /eureka/apps", "");
                 default -> throw new IllegalArgumentException("Eureka does not support " + operation.label());
@@ -44,7 +44,7 @@ public interface HttpRequests {
     }
 
     /** Returns a registration body with unique metadata, so that the server cannot skip it as unchanged. */
-    private static String instance(String service, long key) {
+    private static String instanceJson(String service, long key) {
         return """
     {"instance":{"app":"%s","instanceId":"i%d","hostName":"192.0.2.1","ipAddr":"192.0.2.1","status":"UP",\
     "port":{"$":8080,"@enabled":"true"},"leaseInfo":{"durationInSecs":3600},"metadata":{"build":"%d"},\

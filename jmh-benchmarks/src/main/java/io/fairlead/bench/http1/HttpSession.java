@@ -27,10 +27,10 @@ public final class HttpSession extends SimpleChannelInboundHandler<HttpObject> i
 
     private final Channel channel;
     private final HttpRequests requests;
-    private final Queue<Asked> line = new ArrayDeque<>();
+    private final Queue<PendingRequest> pending = new ArrayDeque<>();
     private int status;
 
-    private record Asked(String request, Call call) {}
+    private record PendingRequest(String request, Call call) {}
 
     HttpSession(Channel channel, HttpRequests requests) {
         this.channel = channel;
@@ -60,19 +60,19 @@ public final class HttpSession extends SimpleChannelInboundHandler<HttpObject> i
     }
 
     @Override
-    public void issue(Operation operation, long key, Call call) {
+    public void sendRequest(Operation operation, long key, Call call) {
         if (!channel.isActive()) {
             call.onError("connection lost");
             return;
         }
-        line.add(new Asked(requests.of(operation, key), call));
-        if (line.size() == 1) {
-            sendFirst();
+        pending.add(new PendingRequest(requests.buildRequest(operation, key), call));
+        if (pending.size() == 1) {
+            sendNextRequest();
         }
     }
 
-    private void sendFirst() {
-        channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), line.element().request));
+    private void sendNextRequest() {
+        channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), pending.element().request));
     }
 
     @Override
@@ -81,12 +81,12 @@ public final class HttpSession extends SimpleChannelInboundHandler<HttpObject> i
             status = response.status().code();
         }
         if (part instanceof LastHttpContent) {
-            Call call = line.remove().call;
-            if (!line.isEmpty()) {
-                sendFirst();
+            Call call = pending.remove().call;
+            if (!pending.isEmpty()) {
+                sendNextRequest();
             }
             if (status < 300) {
-                call.onAnswer(true);
+                call.onResponse(true);
             } else {
                 call.onError("HTTP " + status);
             }
@@ -95,8 +95,8 @@ public final class HttpSession extends SimpleChannelInboundHandler<HttpObject> i
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        while (!line.isEmpty()) {
-            line.remove().call.onError("connection lost");
+        while (!pending.isEmpty()) {
+            pending.remove().call.onError("connection lost");
         }
     }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /** Compacts a cluster's key history through the etcd API. */
 public final class Compaction {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int HEADER = 1;
     private static final int HEADER_REVISION = 3;
 
@@ -19,16 +19,17 @@ public final class Compaction {
 
     /** Compacts up to the given revision, and waits until the old versions are physically deleted. */
     public static void run(InetSocketAddress member, long revision) throws IOException {
-        byte[] request = new ProtoWriter().number(1, revision).number(2, 1).toByteArray();
-        UnaryCall.call(member, "/etcdserverpb.KV/Compact", request, PATIENCE);
+        byte[] request =
+                new ProtoWriter().writeNumber(1, revision).writeNumber(2, 1).toByteArray();
+        UnaryCall.call(member, "/etcdserverpb.KV/Compact", request, TIMEOUT);
     }
 
     private static long newestRevision(InetSocketAddress member) throws IOException {
         var status = UnaryCall.call(member, LeaderProbe.STATUS, new byte[0], LeaderProbe.TIMEOUT);
-        ProtoReader response = new ProtoReader().over(status, status.readerIndex(), status.writerIndex());
+        ProtoReader response = new ProtoReader().wrap(status, status.readerIndex(), status.writerIndex());
         while (response.next()) {
             if (response.field() == HEADER) {
-                ProtoReader header = new ProtoReader().into(response);
+                ProtoReader header = new ProtoReader().wrapNestedMessage(response);
                 while (header.next()) {
                     if (header.field() == HEADER_REVISION) {
                         return header.value();

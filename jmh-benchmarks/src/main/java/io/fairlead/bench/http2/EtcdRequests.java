@@ -1,7 +1,7 @@
 package io.fairlead.bench.http2;
 
 import io.fairlead.bench.load.Operation;
-import io.fairlead.bench.load.Template;
+import io.fairlead.bench.load.RequestTemplate;
 import io.fairlead.bench.load.Workload;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -31,34 +31,36 @@ final class EtcdRequests {
     }
 
     /** Returns the request template for an operation. */
-    static Template template(Operation operation, Workload workload) {
-        byte[] key = Template.keyHole(workload.keyBytes());
-        byte[] value = Template.valueHole(workload.valueBytes());
+    static RequestTemplate template(Operation operation, Workload workload) {
+        byte[] key = RequestTemplate.keyPlaceholder(workload.keyBytes());
+        byte[] value = RequestTemplate.valuePlaceholder(workload.valueBytes());
         ProtoWriter message = switch (operation) {
             case PUT, CREATE -> put(key, value);
             case GET -> range(key);
-            case SGET -> range(key).number(7, 1);
-            case RANGE -> range(key).bytes(2, AFTER_ALL_KEYS).number(3, PAGE);
-            case LOCK -> new ProtoWriter().bytes(1, key).number(2, Template.FIRST_LEASE);
-            case UNLOCK -> new ProtoWriter().bytes(1, holder(key));
+            case SGET -> range(key).writeNumber(7, 1);
+            case RANGE -> range(key).writeBytes(2, AFTER_ALL_KEYS).writeNumber(3, PAGE);
+            case LOCK -> new ProtoWriter().writeBytes(1, key).writeNumber(2, RequestTemplate.FIRST_LEASE);
+            case UNLOCK -> new ProtoWriter().writeBytes(1, lockOwnerKey(key));
             case TXN -> txn(key, value);
             case GRANT ->
-                new ProtoWriter().number(1, workload.leases().ttlSeconds()).number(2, Template.LEASE_HOLE);
-            case ATTACH -> put(key, value).number(3, Template.LEASE_HOLE);
-            case RENEW -> new ProtoWriter().number(1, Template.LEASE_HOLE);
-            case WATCH -> watch(new ProtoWriter().bytes(1, key));
-            case WATCH_FROM -> watch(new ProtoWriter().bytes(1, key).bytes(2, AFTER_ALL_KEYS));
+                new ProtoWriter()
+                        .writeNumber(1, workload.leases().ttlSeconds())
+                        .writeNumber(2, RequestTemplate.LEASE_PLACEHOLDER);
+            case ATTACH -> put(key, value).writeNumber(3, RequestTemplate.LEASE_PLACEHOLDER);
+            case RENEW -> new ProtoWriter().writeNumber(1, RequestTemplate.LEASE_PLACEHOLDER);
+            case WATCH -> watch(new ProtoWriter().writeBytes(1, key));
+            case WATCH_FROM -> watch(new ProtoWriter().writeBytes(1, key).writeBytes(2, AFTER_ALL_KEYS));
         };
-        return new Template(
+        return new RequestTemplate(
                 message.toByteArray(),
                 workload.keyBytes(),
                 workload.valueBytes(),
-                workload.leases().keysEach());
+                workload.leases().keysPerLease());
     }
 
     /** Returns the key that represents ownership of the named lock. */
-    private static byte[] holder(byte[] name) {
-        byte[] lease = ("/" + Long.toHexString(Template.FIRST_LEASE)).getBytes(StandardCharsets.US_ASCII);
+    private static byte[] lockOwnerKey(byte[] name) {
+        byte[] lease = ("/" + Long.toHexString(RequestTemplate.FIRST_LEASE)).getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(name.length + lease.length)
                 .put(name)
                 .put(lease)
@@ -66,26 +68,28 @@ final class EtcdRequests {
     }
 
     private static ProtoWriter put(byte[] key, byte[] value) {
-        ProtoWriter put = new ProtoWriter().bytes(1, key);
-        return value.length == 0 ? put : put.bytes(2, value);
+        ProtoWriter put = new ProtoWriter().writeBytes(1, key);
+        return value.length == 0 ? put : put.writeBytes(2, value);
     }
 
     private static ProtoWriter watch(ProtoWriter create) {
-        return new ProtoWriter().message(1, create);
+        return new ProtoWriter().writeMessage(1, create);
     }
 
     private static ProtoWriter range(byte[] key) {
-        return new ProtoWriter().bytes(1, key);
+        return new ProtoWriter().writeBytes(1, key);
     }
 
     /** Builds a transaction that writes the key if it is absent or has no lease, and reads it otherwise. */
     private static ProtoWriter txn(byte[] key, byte[] value) {
-        ProtoWriter noLease =
-                new ProtoWriter().number(2, LEASE_TARGET).bytes(3, key).number(8, 0);
+        ProtoWriter noLease = new ProtoWriter()
+                .writeNumber(2, LEASE_TARGET)
+                .writeBytes(3, key)
+                .writeNumber(8, 0);
         return new ProtoWriter()
-                .message(1, noLease)
-                .message(2, new ProtoWriter().message(2, put(key, value)))
-                .message(3, new ProtoWriter().message(1, range(key)));
+                .writeMessage(1, noLease)
+                .writeMessage(2, new ProtoWriter().writeMessage(2, put(key, value)))
+                .writeMessage(3, new ProtoWriter().writeMessage(1, range(key)));
     }
 
     /** Returns whether a range response contains a key-value pair after its header. */

@@ -36,7 +36,7 @@ final class Frames {
     private Frames() {}
 
     /** Writes a frame header. {@code length} is the size of the payload. */
-    static void header(int length, int type, int flags, int stream, ByteBuf out) {
+    static void writeHeader(int length, int type, int flags, int stream, ByteBuf out) {
         out.writeMedium(length);
         out.writeByte(type);
         out.writeByte(flags);
@@ -44,33 +44,33 @@ final class Frames {
     }
 
     /** Writes the client's connection preface, which disables server push and sets the receive windows. */
-    static void hello(int window, ByteBuf out) {
+    static void writePreface(int window, ByteBuf out) {
         out.writeBytes(PREFACE);
-        header(12, SETTINGS, 0, 0, out);
+        writeHeader(12, SETTINGS, 0, 0, out);
         out.writeShort(SETTINGS_ENABLE_PUSH);
         out.writeInt(0);
         out.writeShort(SETTINGS_INITIAL_WINDOW_SIZE);
         out.writeInt(window);
-        windowUpdate(0, window - DEFAULT_WINDOW, out);
+        writeWindowUpdate(0, window - DEFAULT_WINDOW, out);
     }
 
     /** Lets the server send {@code bytes} more on a stream; on the connection if {@code stream} is 0. */
-    static void windowUpdate(int stream, int bytes, ByteBuf out) {
-        header(4, WINDOW_UPDATE, 0, stream, out);
+    static void writeWindowUpdate(int stream, int bytes, ByteBuf out) {
+        writeHeader(4, WINDOW_UPDATE, 0, stream, out);
         out.writeInt(bytes);
     }
 
-    static void settingsAck(ByteBuf out) {
-        header(0, SETTINGS, ACK, 0, out);
+    static void writeSettingsAck(ByteBuf out) {
+        writeHeader(0, SETTINGS, ACK, 0, out);
     }
 
-    static void pingAck(long content, ByteBuf out) {
-        header(8, PING, ACK, 0, out);
+    static void writePingAck(long content, ByteBuf out) {
+        writeHeader(8, PING, ACK, 0, out);
         out.writeLong(content);
     }
 
-    static void reset(int stream, int error, ByteBuf out) {
-        header(4, RST_STREAM, 0, stream, out);
+    static void writeRstStream(int stream, int error, ByteBuf out) {
+        writeHeader(4, RST_STREAM, 0, stream, out);
         out.writeInt(error);
     }
 }

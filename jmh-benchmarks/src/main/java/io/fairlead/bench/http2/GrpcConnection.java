@@ -30,9 +30,9 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private final String token;
     private final CompletableFuture<GrpcConnection> ready = new CompletableFuture<>();
     private final ResponseHeaders responseHeaders = new ResponseHeaders();
-    private final Streams streams = new Streams();
-    private final Conversations conversations = new Conversations();
-    private final Sending sending = new Sending();
+    private final UnaryStreamTable streams = new UnaryStreamTable();
+    private final BidiStreamTable bidiStreams = new BidiStreamTable();
+    private final FlowController flowController = new FlowController();
     private @Nullable ChannelHandlerContext context;
     private @Nullable RequestHeaders requestHeaders;
     private ByteBuf cumulation = Unpooled.EMPTY_BUFFER;
@@ -42,7 +42,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private int nextStream = 1;
     private int maxStreams = Integer.MAX_VALUE;
     private int received;
-    private @Nullable String closedBecause;
+    private @Nullable String closeReason;
 
     GrpcConnection(String authority, String token) {
         this.token = token;
@@ -55,54 +55,54 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether the connection is open and below the server's limit on concurrent streams. */
-    boolean hasRoom() {
-        return closedBecause == null && streams.size() + conversations.size() < maxStreams;
+    boolean hasCapacity() {
+        return closeReason == null && streams.size() + bidiStreams.size() < maxStreams;
     }
 
     /** Returns the reason why the connection accepts no more calls, or null if it is open. */
-    @Nullable String closedBecause() {
-        return closedBecause;
+    @Nullable String closeReason() {
+        return closeReason;
     }
 
-    /** Starts a call; {@link #hasRoom} must be true and {@link #ready} complete. */
+    /** Starts a call; {@link #hasCapacity} must be true and {@link #ready} complete. */
     void start(Operation operation, byte[] message, Call call) {
-        if (Conversations.hold(operation)) {
-            converse(operation, message, call);
+        if (BidiStreamTable.isStreaming(operation)) {
+            sendOnBidiStream(operation, message, call);
             return;
         }
-        int stream = open(operation);
+        int stream = openStream(operation);
         streams.add(stream, call, operation == Operation.GET || operation == Operation.SGET);
-        sending.send(stream, message, message.length, out());
+        flowController.send(stream, message, message.length, outputBuffer());
     }
 
-    private void converse(Operation operation, byte[] message, Call call) {
-        Conversation conversation = conversations.of(operation, call);
-        if (conversation == null) {
-            int stream = open(operation);
-            sending.keepOpen(stream);
-            conversation = conversations.open(operation, call, stream);
+    private void sendOnBidiStream(Operation operation, byte[] message, Call call) {
+        BidiStream bidiStream = bidiStreams.findStream(operation, call);
+        if (bidiStream == null) {
+            int stream = openStream(operation);
+            flowController.keepOpen(stream);
+            bidiStream = bidiStreams.open(operation, call, stream);
         }
-        conversation.begin(call);
-        sending.sendMore(conversation.id, message, message.length, out());
+        bidiStream.registerCall(call);
+        flowController.sendOnOpenStream(bidiStream.id, message, message.length, outputBuffer());
     }
 
     /** Opens a stream with the headers of a request. */
-    private int open(Operation operation) {
+    private int openStream(Operation operation) {
         RequestHeaders headers = requestHeaders;
-        if (headers == null || !hasRoom()) {
+        if (headers == null || !hasCapacity()) {
             throw new IllegalStateException("not ready for a call");
         }
         int stream = nextStream;
         nextStream += 2;
-        ByteBuf target = out();
+        ByteBuf target = outputBuffer();
         int frame = target.writerIndex();
-        Frames.header(0, Frames.HEADERS, Frames.END_HEADERS, stream, target);
+        Frames.writeHeader(0, Frames.HEADERS, Frames.END_HEADERS, stream, target);
         headers.write(operation, target);
         target.setMedium(frame, target.writerIndex() - frame - Frames.HEADER_BYTES);
         return stream;
     }
 
-    private ByteBuf out() {
+    private ByteBuf outputBuffer() {
         ByteBuf present = out;
         if (present == null) {
             present = context().alloc().ioBuffer(OUT_BYTES);
@@ -129,30 +129,30 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Fails with a timeout all calls that were sent before {@code limit}, a {@link System#nanoTime} value. */
-    void expire(long limit) {
+    void expireCalls(long limit) {
         streams.forEach(stream -> {
             Call call = stream.call;
             if (call != null && call.sentNanos() - limit < 0) {
-                Frames.reset(stream.id, Frames.CANCEL, out());
+                Frames.writeRstStream(stream.id, Frames.CANCEL, outputBuffer());
                 fail(stream, "timeout");
             }
         });
-        conversations.forEach(conversation -> {
-            if (conversation.isOverdue(limit)) {
-                Frames.reset(conversation.id, Frames.CANCEL, out());
-                end(conversation, "timeout");
+        bidiStreams.forEach(bidiStream -> {
+            if (bidiStream.isOverdue(limit)) {
+                Frames.writeRstStream(bidiStream.id, Frames.CANCEL, outputBuffer());
+                endBidiStream(bidiStream, "timeout");
             }
         });
         flush();
     }
 
-    private void end(Conversation conversation, String why) {
-        sending.onStreamEnd(conversation.id);
-        conversations.end(conversation, why);
+    private void endBidiStream(BidiStream bidiStream, String reason) {
+        flowController.onStreamEnd(bidiStream.id);
+        bidiStreams.end(bidiStream, reason);
     }
 
-    private void fail(Streams.Stream stream, String error) {
-        sending.onStreamEnd(stream.id);
+    private void fail(UnaryStreamTable.Stream stream, String error) {
+        flowController.onStreamEnd(stream.id);
         streams.remove(stream).onError(error);
     }
 
@@ -160,17 +160,17 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         if (ctx.channel().isActive()) {
-            hello();
+            sendPreface();
         }
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        hello();
+        sendPreface();
     }
 
-    private void hello() {
-        Frames.hello(WINDOW, out());
+    private void sendPreface() {
+        Frames.writePreface(WINDOW, outputBuffer());
         flush();
     }
 
@@ -225,11 +225,12 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
             case Frames.SETTINGS -> onSettings(flags, in, from, to);
             case Frames.PING -> {
                 if ((flags & Frames.ACK) == 0) {
-                    Frames.pingAck(in.getLong(from), out());
+                    Frames.writePingAck(in.getLong(from), outputBuffer());
                 }
             }
             case Frames.GOAWAY -> onGoAway(in, from, to);
-            case Frames.WINDOW_UPDATE -> sending.onWindowUpdate(stream, in.getInt(from) & Integer.MAX_VALUE, out());
+            case Frames.WINDOW_UPDATE ->
+                flowController.onWindowUpdate(stream, in.getInt(from) & Integer.MAX_VALUE, outputBuffer());
             default -> {
                 // Unknown frames are ignored (RFC 9113, section 4.1).
             }
@@ -239,12 +240,12 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private void onData(int flags, int id, ByteBuf in, int from, int to) {
         received += to - from;
         if (received > WINDOW / 2) {
-            Frames.windowUpdate(0, received, out());
+            Frames.writeWindowUpdate(0, received, outputBuffer());
             received = 0;
         }
-        Streams.Stream stream = streams.get(id);
+        UnaryStreamTable.Stream stream = streams.get(id);
         if (stream == null) {
-            onMoreData(flags, id, in, from, to);
+            onBidiStreamData(flags, id, in, from, to);
             return;
         }
         int start = (flags & Frames.PADDED) != 0 ? from + 1 : from;
@@ -257,19 +258,19 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void onMoreData(int flags, int id, ByteBuf in, int from, int to) {
-        Conversation conversation = conversations.get(id);
-        if (conversation == null) {
+    private void onBidiStreamData(int flags, int id, ByteBuf in, int from, int to) {
+        BidiStream bidiStream = bidiStreams.get(id);
+        if (bidiStream == null) {
             return;
         }
         boolean padded = (flags & Frames.PADDED) != 0;
-        conversation.onData(in, padded ? from + 1 : from, padded ? to - in.getUnsignedByte(from) : to);
-        int taken = conversation.takeReceived(WINDOW / 2);
+        bidiStream.onData(in, padded ? from + 1 : from, padded ? to - in.getUnsignedByte(from) : to);
+        int taken = bidiStream.takeReceivedBytes(WINDOW / 2);
         if (taken > 0) {
-            Frames.windowUpdate(id, taken, out());
+            Frames.writeWindowUpdate(id, taken, outputBuffer());
         }
         if ((flags & Frames.END_STREAM) != 0) {
-            end(conversation, "ended without a status");
+            endBidiStream(bidiStream, "ended without a status");
         }
     }
 
@@ -288,7 +289,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
             unfinishedBlock = context().alloc().buffer().writeBytes(in, start, end - start);
             return;
         }
-        onBlock(id, responseHeaders.read(in, start, end), (flags & Frames.END_STREAM) != 0);
+        onHeaderBlock(id, responseHeaders.read(in, start, end), (flags & Frames.END_STREAM) != 0);
     }
 
     private void onContinuation(int flags, int id, ByteBuf in, int from, int to) throws Http2Exception {
@@ -299,48 +300,48 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         block.writeBytes(in, from, to - from);
         if ((flags & Frames.END_HEADERS) != 0) {
             unfinishedBlock = null;
-            ResponseHeaders.Facts facts = responseHeaders.read(block, 0, block.writerIndex());
+            ResponseHeaders.Status status = responseHeaders.read(block, 0, block.writerIndex());
             block.release();
-            onBlock(id, facts, (unfinishedFlags & Frames.END_STREAM) != 0);
+            onHeaderBlock(id, status, (unfinishedFlags & Frames.END_STREAM) != 0);
         }
     }
 
-    private void onBlock(int id, ResponseHeaders.Facts facts, boolean end) {
-        Streams.Stream stream = streams.get(id);
+    private void onHeaderBlock(int id, ResponseHeaders.Status status, boolean end) {
+        UnaryStreamTable.Stream stream = streams.get(id);
         if (stream == null) {
-            Conversation conversation = conversations.get(id);
-            if (conversation != null && end) {
-                end(conversation, GrpcStatus.name(facts.grpcStatus()) + " " + facts.message());
+            BidiStream bidiStream = bidiStreams.get(id);
+            if (bidiStream != null && end) {
+                endBidiStream(bidiStream, GrpcStatus.name(status.grpcStatus()) + " " + status.message());
             }
             return;
         }
-        if (facts.httpStatus() != ResponseHeaders.ABSENT) {
-            stream.httpStatus = facts.httpStatus();
+        if (status.httpStatus() != ResponseHeaders.ABSENT) {
+            stream.httpStatus = status.httpStatus();
         }
         if (!end) {
             return;
         }
-        sending.onStreamEnd(id);
-        if (facts.grpcStatus() == 0 && stream.messageSeen) {
+        flowController.onStreamEnd(id);
+        if (status.grpcStatus() == 0 && stream.messageSeen) {
             boolean found = stream.found;
-            streams.remove(stream).onAnswer(found);
-        } else if (facts.message().endsWith(LEASE_EXISTS)) {
-            streams.remove(stream).onAnswer(true);
-        } else if (facts.grpcStatus() > 0) {
-            fail(stream, GrpcStatus.name(facts.grpcStatus()) + " " + facts.message());
+            streams.remove(stream).onResponse(found);
+        } else if (status.message().endsWith(LEASE_EXISTS)) {
+            streams.remove(stream).onResponse(true);
+        } else if (status.grpcStatus() > 0) {
+            fail(stream, GrpcStatus.name(status.grpcStatus()) + " " + status.message());
         } else {
             fail(stream, "HTTP status " + stream.httpStatus + " without a response message");
         }
     }
 
     private void onReset(int id, int error) {
-        Streams.Stream stream = streams.get(id);
+        UnaryStreamTable.Stream stream = streams.get(id);
         if (stream != null) {
             fail(stream, "reset by the server, error " + error);
         }
-        Conversation conversation = conversations.get(id);
-        if (conversation != null) {
-            end(conversation, "reset by the server, error " + error);
+        BidiStream bidiStream = bidiStreams.get(id);
+        if (bidiStream != null) {
+            endBidiStream(bidiStream, "reset by the server, error " + error);
         }
     }
 
@@ -354,13 +355,13 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
             switch (in.getUnsignedShort(at)) {
                 case Frames.SETTINGS_HEADER_TABLE_SIZE -> tableBytes = (int) Math.min(value, 4096);
                 case Frames.SETTINGS_MAX_CONCURRENT_STREAMS -> maxStreams = (int) Math.min(value, Integer.MAX_VALUE);
-                case Frames.SETTINGS_INITIAL_WINDOW_SIZE -> sending.onInitialWindow(value, out());
+                case Frames.SETTINGS_INITIAL_WINDOW_SIZE -> flowController.onInitialWindow(value, outputBuffer());
                 default -> {
                     // The other settings limit features that this client does not use.
                 }
             }
         }
-        Frames.settingsAck(out());
+        Frames.writeSettingsAck(outputBuffer());
         if (requestHeaders == null) {
             requestHeaders = new RequestHeaders(authority, token, tableBytes);
             ready.complete(this);
@@ -368,17 +369,17 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void onGoAway(ByteBuf in, int from, int to) {
-        String why = in.toString(from + 8, to - from - 8, StandardCharsets.US_ASCII);
-        closedBecause = "goaway " + in.getInt(from + 4) + " " + why;
-        if (streams.size() + conversations.size() == 0) {
+        String reason = in.toString(from + 8, to - from - 8, StandardCharsets.US_ASCII);
+        closeReason = "goaway " + in.getInt(from + 4) + " " + reason;
+        if (streams.size() + bidiStreams.size() == 0) {
             context().close();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (closedBecause == null) {
-            closedBecause = "connection lost";
+        if (closeReason == null) {
+            closeReason = "connection lost";
         }
         if (cumulation.isReadable()) {
             cumulation.release();
@@ -389,15 +390,15 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
             unsent.release();
             out = null;
         }
-        ready.completeExceptionally(new IOException(closedBecause));
+        ready.completeExceptionally(new IOException(closeReason));
         streams.forEach(stream -> fail(stream, "connection lost"));
-        conversations.forEach(conversation -> end(conversation, "connection lost"));
+        bidiStreams.forEach(bidiStream -> endBidiStream(bidiStream, "connection lost"));
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (closedBecause == null) {
-            closedBecause = "connection lost: " + cause;
+        if (closeReason == null) {
+            closeReason = "connection lost: " + cause;
         }
         ctx.close();
     }

@@ -2,8 +2,8 @@ package io.fairlead.bench.http2;
 
 import io.fairlead.bench.load.Call;
 import io.fairlead.bench.load.Operation;
+import io.fairlead.bench.load.RequestTemplate;
 import io.fairlead.bench.load.Session;
-import io.fairlead.bench.load.Template;
 import io.fairlead.bench.load.Workload;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -32,8 +32,8 @@ final class GrpcSession implements Session {
     private final String token;
     private final List<InetSocketAddress> endpoints;
     private final long callTimeoutNanos;
-    private final Template[] templates;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final RequestTemplate[] templates;
+    private final ArrayDeque<QueuedCall> waiting = new ArrayDeque<>();
     private final CompletableFuture<Session> opened = new CompletableFuture<>();
     private @Nullable GrpcConnection connection;
     private @Nullable Channel channel;
@@ -41,7 +41,7 @@ final class GrpcSession implements Session {
     private boolean closed;
 
     /** A call that is queued because the server's limit on concurrent streams is reached. */
-    private record Waiting(Operation operation, long key, Call call) {}
+    private record QueuedCall(Operation operation, long key, Call call) {}
 
     GrpcSession(
             EventLoop loop,
@@ -59,7 +59,7 @@ final class GrpcSession implements Session {
         this.endpoints = endpoints;
         this.endpoint = firstEndpoint % endpoints.size();
         this.callTimeoutNanos = callTimeoutNanos;
-        this.templates = new Template[Operation.count()];
+        this.templates = new RequestTemplate[Operation.count()];
         for (Operation operation : Operation.values()) {
             templates[operation.number()] = EtcdRequests.template(operation, workload);
         }
@@ -68,7 +68,7 @@ final class GrpcSession implements Session {
     /** Opens the first connection, on the event loop. */
     CompletionStage<Session> open() {
         loop.execute(this::connect);
-        loop.schedule(this::expire, EXPIRY_MILLIS, TimeUnit.MILLISECONDS);
+        loop.schedule(this::expireCalls, EXPIRY_MILLIS, TimeUnit.MILLISECONDS);
         return opened;
     }
 
@@ -81,7 +81,7 @@ final class GrpcSession implements Session {
         ChannelFuture connecting = bootstrap
                 .clone()
                 .group(loop)
-                .handler(new OnRegistration(fresh, tls))
+                .handler(new PipelineInitializer(fresh, tls))
                 .connect(address);
         channel = connecting.channel();
         connecting.addListener(future -> {
@@ -104,11 +104,11 @@ final class GrpcSession implements Session {
     }
 
     /** Puts the connection into the channel's pipeline. */
-    private static final class OnRegistration extends ChannelInitializer<Channel> {
+    private static final class PipelineInitializer extends ChannelInitializer<Channel> {
         private final GrpcConnection connection;
         private final @Nullable SslContext tls;
 
-        OnRegistration(GrpcConnection connection, @Nullable SslContext tls) {
+        PipelineInitializer(GrpcConnection connection, @Nullable SslContext tls) {
             this.connection = connection;
             this.tls = tls;
         }
@@ -129,50 +129,50 @@ final class GrpcSession implements Session {
         }
         endpoint = (endpoint + 1) % endpoints.size();
         loop.schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
-        failWaiting("connection lost");
+        failQueuedCalls("connection lost");
     }
 
-    private void failWaiting(String error) {
+    private void failQueuedCalls(String error) {
         for (int i = waiting.size(); i > 0; i--) {
             waiting.remove().call.onError(error);
         }
     }
 
-    private void expire() {
+    private void expireCalls() {
         if (closed) {
             return;
         }
         GrpcConnection present = connection;
         if (present != null) {
-            present.expire(System.nanoTime() - callTimeoutNanos);
+            present.expireCalls(System.nanoTime() - callTimeoutNanos);
         }
-        loop.schedule(this::expire, EXPIRY_MILLIS, TimeUnit.MILLISECONDS);
+        loop.schedule(this::expireCalls, EXPIRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
-    public void issue(Operation operation, long key, Call call) {
-        send(operation, key, operation == Operation.LOCK ? new Unlocking(key, call) : call);
+    public void sendRequest(Operation operation, long key, Call call) {
+        send(operation, key, operation == Operation.LOCK ? new LockCall(key, call) : call);
     }
 
     /** Releases a lock as soon as it is acquired, and then completes the original call. */
-    private final class Unlocking extends Call {
+    private final class LockCall extends Call {
         private final long key;
-        private final Call whole;
+        private final Call original;
 
-        Unlocking(long key, Call whole) {
+        LockCall(long key, Call original) {
             this.key = key;
-            this.whole = whole;
-            sentNanos = whole.sentNanos();
+            this.original = original;
+            sentNanos = original.sentNanos();
         }
 
         @Override
-        public void onAnswer(boolean found) {
-            send(Operation.UNLOCK, key, whole);
+        public void onResponse(boolean found) {
+            send(Operation.UNLOCK, key, original);
         }
 
         @Override
         public void onError(String error) {
-            whole.onError(error);
+            original.onError(error);
         }
     }
 
@@ -180,10 +180,10 @@ final class GrpcSession implements Session {
         GrpcConnection present = connection;
         if (present == null) {
             call.onError("not connected");
-        } else if (present.closedBecause() != null) {
+        } else if (present.closeReason() != null) {
             call.onError("connection lost");
-        } else if (!waiting.isEmpty() || !present.hasRoom()) {
-            waiting.add(new Waiting(operation, key, call));
+        } else if (!waiting.isEmpty() || !present.hasCapacity()) {
+            waiting.add(new QueuedCall(operation, key, call));
             drain(present);
         } else {
             present.start(operation, templates[operation.number()].fill(key, call.sentNanos()), call);
@@ -191,8 +191,8 @@ final class GrpcSession implements Session {
     }
 
     private void drain(GrpcConnection present) {
-        while (!waiting.isEmpty() && present.hasRoom()) {
-            Waiting next = waiting.remove();
+        while (!waiting.isEmpty() && present.hasCapacity()) {
+            QueuedCall next = waiting.remove();
             present.start(
                     next.operation,
                     templates[next.operation.number()].fill(next.key, next.call.sentNanos()),

@@ -56,10 +56,10 @@ public final class GrpcSessions implements SessionFactory {
         this.endpoints = List.copyOf(endpoints);
         this.workload = workload;
         this.callTimeout = callTimeout;
-        this.tls = isSecure ? anyCertificate() : null;
+        this.tls = isSecure ? createTrustAllContext() : null;
     }
 
-    private static SslContext anyCertificate() {
+    private static SslContext createTrustAllContext() {
         try {
             return SslContextBuilder.forClient()
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)

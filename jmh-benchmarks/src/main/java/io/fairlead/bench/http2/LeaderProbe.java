@@ -22,17 +22,17 @@ public final class LeaderProbe {
      * @throws IOException if the call fails or times out
      */
     public static boolean isLeader(InetSocketAddress address) throws IOException {
-        return leads(UnaryCall.call(address, STATUS, new byte[0], TIMEOUT));
+        return isLeaderStatus(UnaryCall.call(address, STATUS, new byte[0], TIMEOUT));
     }
 
     /** Returns whether the member ID in a StatusResponse equals its leader ID. */
-    static boolean leads(ByteBuf status) {
+    static boolean isLeaderStatus(ByteBuf status) {
         long member = 0;
         long leader = 0;
-        ProtoReader response = new ProtoReader().over(status, status.readerIndex(), status.writerIndex());
+        ProtoReader response = new ProtoReader().wrap(status, status.readerIndex(), status.writerIndex());
         while (response.next()) {
             if (response.field() == HEADER) {
-                ProtoReader header = new ProtoReader().into(response);
+                ProtoReader header = new ProtoReader().wrapNestedMessage(response);
                 while (header.next()) {
                     member = header.field() == HEADER_MEMBER ? header.value() : member;
                 }

@@ -7,22 +7,22 @@ import java.nio.charset.StandardCharsets;
 /** A reusable cursor over the fields of a protobuf message, which reads in place without allocating. */
 final class ProtoReader {
     private ByteBuf in = Unpooled.EMPTY_BUFFER;
-    private int at;
+    private int position;
     private int end;
     private int tag;
     private long value;
 
     /** Starts reading the message between the given buffer offsets. */
-    ProtoReader over(ByteBuf message, int from, int to) {
+    ProtoReader wrap(ByteBuf message, int from, int to) {
         in = message;
-        at = from;
+        position = from;
         end = to;
         return this;
     }
 
     /** Starts reading the nested message in the current field of {@code outer}. */
-    ProtoReader into(ProtoReader outer) {
-        return over(outer.in, outer.at - (int) outer.value, outer.at);
+    ProtoReader wrapNestedMessage(ProtoReader outer) {
+        return wrap(outer.in, outer.position - (int) outer.value, outer.position);
     }
 
     /**
@@ -31,18 +31,18 @@ final class ProtoReader {
      * @throws IllegalArgumentException if the wire type is invalid
      */
     boolean next() {
-        if (at >= end) {
+        if (position >= end) {
             return false;
         }
-        tag = (int) varint();
+        tag = (int) readVarint();
         switch (tag & 7) {
-            case 0 -> value = varint();
-            case 1 -> at += 8;
+            case 0 -> value = readVarint();
+            case 1 -> position += 8;
             case 2 -> {
-                value = varint();
-                at += (int) value;
+                value = readVarint();
+                position += (int) value;
             }
-            case 5 -> at += 4;
+            case 5 -> position += 4;
             default -> throw new IllegalArgumentException("invalid protobuf tag " + tag);
         }
         return true;
@@ -60,18 +60,18 @@ final class ProtoReader {
 
     /** Returns the first eight bytes of the current field, which must be at least that long. */
     long firstLong() {
-        return in.getLong(at - (int) value);
+        return in.getLong(position - (int) value);
     }
 
     /** Returns the current field as a UTF-8 string. */
     String text() {
-        return in.toString(at - (int) value, (int) value, StandardCharsets.UTF_8);
+        return in.toString(position - (int) value, (int) value, StandardCharsets.UTF_8);
     }
 
-    private long varint() {
+    private long readVarint() {
         long result = 0;
         for (int shift = 0; ; shift += 7) {
-            byte b = in.getByte(at++);
+            byte b = in.getByte(position++);
             result |= (long) (b & 0x7f) << shift;
             if (b >= 0) {
                 return result;

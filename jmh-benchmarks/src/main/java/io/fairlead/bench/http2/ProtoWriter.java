@@ -7,7 +7,7 @@ final class ProtoWriter {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     /** Writes a length-delimited field. */
-    ProtoWriter bytes(int field, byte[] value) {
+    ProtoWriter writeBytes(int field, byte[] value) {
         writeVarint(((long) field << 3) | 2);
         writeVarint(value.length);
         out.writeBytes(value);
@@ -15,12 +15,12 @@ final class ProtoWriter {
     }
 
     /** Writes a nested message. */
-    ProtoWriter message(int field, ProtoWriter value) {
-        return bytes(field, value.toByteArray());
+    ProtoWriter writeMessage(int field, ProtoWriter value) {
+        return writeBytes(field, value.toByteArray());
     }
 
     /** Writes an integer, enum or boolean field. A zero is written too, as a field in a oneof requires. */
-    ProtoWriter number(int field, long value) {
+    ProtoWriter writeNumber(int field, long value) {
         writeVarint((long) field << 3);
         writeVarint(value);
         return this;

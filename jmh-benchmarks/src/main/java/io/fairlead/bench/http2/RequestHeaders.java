@@ -27,7 +27,7 @@ final class RequestHeaders {
     private final List<String> table = new ArrayList<>();
     private final byte[][] blocks = new byte[Operation.count()][];
     private final int[] blockTableSizes = new int[Operation.count()];
-    private int room;
+    private int freeTableBytes;
 
     /**
      * Creates an encoder.
@@ -38,7 +38,7 @@ final class RequestHeaders {
     RequestHeaders(String authority, String token, int tableBytes) {
         this.token = token;
         this.authority = authority;
-        this.room = Math.min(tableBytes, 4096);
+        this.freeTableBytes = Math.min(tableBytes, 4096);
         Arrays.fill(blockTableSizes, -1);
     }
 
@@ -64,17 +64,17 @@ final class RequestHeaders {
     void write(String path, ByteBuf out) {
         out.writeByte(POST);
         out.writeByte(SCHEME_HTTP);
-        field(":path", NAME_PATH, path, out);
-        field(":authority", NAME_AUTHORITY, authority, out);
-        field("content-type", NAME_CONTENT_TYPE, "application/grpc", out);
-        field("te", 0, "trailers", out);
-        field("user-agent", NAME_USER_AGENT, "fairlead-bench", out);
+        writeField(":path", NAME_PATH, path, out);
+        writeField(":authority", NAME_AUTHORITY, authority, out);
+        writeField("content-type", NAME_CONTENT_TYPE, "application/grpc", out);
+        writeField("te", 0, "trailers", out);
+        writeField("user-agent", NAME_USER_AGENT, "fairlead-bench", out);
         if (!token.isEmpty()) {
-            field("token", 0, token, out);
+            writeField("token", 0, token, out);
         }
     }
 
-    private void field(String name, int nameIndex, String value, ByteBuf out) {
+    private void writeField(String name, int nameIndex, String value, ByteBuf out) {
         String entry = name + '\n' + value;
         int at = table.indexOf(entry);
         if (at >= 0) {
@@ -82,27 +82,27 @@ final class RequestHeaders {
             return;
         }
         int size = name.length() + value.length() + ENTRY_OVERHEAD;
-        boolean index = size <= room;
+        boolean index = size <= freeTableBytes;
         if (index) {
             table.add(entry);
-            room -= size;
+            freeTableBytes -= size;
             // Every static table index used here is below 63, so it fits into one byte.
             out.writeByte(0x40 | nameIndex);
         } else {
-            integer(0, 4, nameIndex, out);
+            writeInteger(0, 4, nameIndex, out);
         }
         if (nameIndex == 0) {
-            string(name, out);
+            writeString(name, out);
         }
-        string(value, out);
+        writeString(value, out);
     }
 
-    private static void string(String text, ByteBuf out) {
-        integer(0, 7, text.length(), out);
+    private static void writeString(String text, ByteBuf out) {
+        writeInteger(0, 7, text.length(), out);
         out.writeCharSequence(text, StandardCharsets.US_ASCII);
     }
 
-    private static void integer(int firstBits, int prefixBits, int value, ByteBuf out) {
+    private static void writeInteger(int firstBits, int prefixBits, int value, ByteBuf out) {
         int limit = (1 << prefixBits) - 1;
         if (value < limit) {
             out.writeByte(firstBits | value);

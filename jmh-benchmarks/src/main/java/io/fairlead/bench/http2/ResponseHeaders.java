@@ -20,7 +20,7 @@ final class ResponseHeaders {
 
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
     private final long[] keys = new long[SLOTS];
-    private final @Nullable Facts[] facts = new @Nullable Facts[SLOTS];
+    private final @Nullable Status[] cache = new @Nullable Status[SLOTS];
     private int nextSlot;
     private int decoded;
 
@@ -31,25 +31,25 @@ final class ResponseHeaders {
      * @param grpcStatus the gRPC status, or {@link #ABSENT}
      * @param message the server's error message, which may be empty
      */
-    record Facts(int httpStatus, int grpcStatus, String message) {}
+    record Status(int httpStatus, int grpcStatus, String message) {}
 
     /** Reads the header block between the given buffer offsets. */
-    Facts read(ByteBuf buffer, int from, int to) throws Http2Exception {
-        long key = keyOf(buffer, from, to);
+    Status read(ByteBuf buffer, int from, int to) throws Http2Exception {
+        long key = cacheKey(buffer, from, to);
         if (key != 0) {
             for (int i = 0; i < SLOTS; i++) {
-                Facts known = facts[i];
+                Status known = cache[i];
                 if (keys[i] == key && known != null) {
                     return known;
                 }
             }
         }
-        Facts result = decode(buffer.slice(from, to - from));
+        Status result = decode(buffer.slice(from, to - from));
         if (key == 0) {
-            Arrays.fill(facts, null); // Clear the cache, because the HPACK table may have changed.
+            Arrays.fill(cache, null); // Clear the cache, because the HPACK table may have changed.
         } else {
             keys[nextSlot] = key;
-            facts[nextSlot] = result;
+            cache[nextSlot] = result;
             nextSlot = (nextSlot + 1) % SLOTS;
         }
         return result;
@@ -64,7 +64,7 @@ final class ResponseHeaders {
      * Returns the cache key for a header block of up to seven one-byte table references, or 0 if the block cannot be
      * cached.
      */
-    private static long keyOf(ByteBuf buffer, int from, int to) {
+    private static long cacheKey(ByteBuf buffer, int from, int to) {
         int length = to - from;
         if (length < 1 || length > 7) {
             return 0;
@@ -80,17 +80,17 @@ final class ResponseHeaders {
         return key;
     }
 
-    private Facts decode(ByteBuf block) throws Http2Exception {
+    private Status decode(ByteBuf block) throws Http2Exception {
         decoded++;
         Http2Headers headers = decoder.decodeHeaders(0, block);
         CharSequence message = headers.get("grpc-message");
-        return new Facts(
-                number(headers.get(":status")),
-                number(headers.get("grpc-status")),
+        return new Status(
+                parseStatus(headers.get(":status")),
+                parseStatus(headers.get("grpc-status")),
                 message == null ? "" : message.toString());
     }
 
-    private static int number(@Nullable CharSequence text) {
+    private static int parseStatus(@Nullable CharSequence text) {
         return text == null ? ABSENT : Integer.parseInt(text.toString());
     }
 }

@@ -24,24 +24,24 @@ final class UnaryCall {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout((int) timeout.toMillis());
             socket.connect(address, CONNECT_MILLIS);
-            ByteBuf request = request(address.getHostString() + ":" + address.getPort(), path, message);
+            ByteBuf request = encodeRequest(address.getHostString() + ":" + address.getPort(), path, message);
             request.readBytes(socket.getOutputStream(), request.readableBytes());
-            return answer(path, new DataInputStream(socket.getInputStream()));
+            return readResponse(path, new DataInputStream(socket.getInputStream()));
         }
     }
 
-    private static ByteBuf request(String authority, String path, byte[] message) {
+    private static ByteBuf encodeRequest(String authority, String path, byte[] message) {
         ByteBuf out = Unpooled.buffer();
-        Frames.hello(1 << 20, out);
+        Frames.writePreface(1 << 20, out);
         ByteBuf block = Unpooled.buffer();
         new RequestHeaders(authority, "", 0).write(path, block);
-        Frames.header(block.readableBytes(), Frames.HEADERS, Frames.END_HEADERS, 1, out);
+        Frames.writeHeader(block.readableBytes(), Frames.HEADERS, Frames.END_HEADERS, 1, out);
         out.writeBytes(block);
-        Frames.header(GRPC_PREFIX_BYTES + message.length, Frames.DATA, Frames.END_STREAM, 1, out);
+        Frames.writeHeader(GRPC_PREFIX_BYTES + message.length, Frames.DATA, Frames.END_STREAM, 1, out);
         return out.writeByte(0).writeInt(message.length).writeBytes(message);
     }
 
-    private static ByteBuf answer(String path, DataInputStream in) throws IOException {
+    private static ByteBuf readResponse(String path, DataInputStream in) throws IOException {
         while (true) {
             byte[] head = new byte[Frames.HEADER_BYTES];
             in.readFully(head);

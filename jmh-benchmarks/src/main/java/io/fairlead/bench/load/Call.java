@@ -14,7 +14,7 @@ public abstract class Call {
      *
      * @param found false if a read found no key
      */
-    public abstract void onAnswer(boolean found);
+    public abstract void onResponse(boolean found);
 
     /**
      * Called when a watched key has changed.

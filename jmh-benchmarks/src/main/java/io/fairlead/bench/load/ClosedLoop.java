@@ -23,29 +23,29 @@ final class ClosedLoop extends Driver {
     }
 
     @Override
-    void begin() {
+    void start() {
         for (int i = 0; i < clients; i++) {
-            next(new DriverCall(sessions.get(i % sessions.size())));
+            sendNextRequest(new DriverCall(sessions.get(i % sessions.size())));
         }
         sessions.forEach(Session::flush);
     }
 
     @Override
-    void onEnded(DriverCall call, boolean failed) {
+    void onCallCompleted(DriverCall call, boolean failed) {
         if (failed) {
             timer.schedule(
                     () -> {
-                        next(call);
+                        sendNextRequest(call);
                         call.session.flush();
                     },
                     BACK_OFF_NANOS);
         } else {
-            next(call);
+            sendNextRequest(call);
         }
     }
 
-    private void next(DriverCall call) {
-        if (mayGoOn()) {
+    private void sendNextRequest(DriverCall call) {
+        if (refreshPhase()) {
             long now = timer.nanoTime();
             send(call, now, now);
         }

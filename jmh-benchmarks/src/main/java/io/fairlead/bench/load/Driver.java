@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The base class of the closed-loop and open-loop drivers, which send requests and record their results.
  *
- * <p><b>Threads:</b> any thread may call {@link #answered}, {@link #measured} and {@link #drained}; all other methods
+ * <p><b>Threads:</b> any thread may call {@link #completedCount}, {@link #measuredCount} and {@link #drained}; all other methods
  * run on the driver's event loop.
  */
 abstract class Driver {
-    private final AtomicLong answered = new AtomicLong();
-    private final AtomicLong measured = new AtomicLong();
+    private final AtomicLong completedCount = new AtomicLong();
+    private final AtomicLong measuredCount = new AtomicLong();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private final Recorder recorder = new Recorder();
     private final RunControl control;
@@ -28,21 +28,21 @@ abstract class Driver {
     }
 
     /** Starts sending requests. */
-    abstract void begin();
+    abstract void start();
 
     /** Called after a request has succeeded or failed. */
-    abstract void onEnded(DriverCall call, boolean failed);
+    abstract void onCallCompleted(DriverCall call, boolean failed);
 
     final void send(DriverCall call, long due, long now) {
         inFlight++;
         call.operation = source.nextOperation();
         call.dueNanos = due;
         call.sentNanos = now;
-        call.session.issue(call.operation, source.nextKey(), call);
+        call.session.sendRequest(call.operation, source.nextKey(), call);
     }
 
     /** Applies any change of the run's phase, and returns whether new requests may be sent. */
-    final boolean mayGoOn() {
+    final boolean refreshPhase() {
         Phase phase = control.phase();
         if (phase != Phase.WARM_UP && !measuring) {
             measuring = true;
@@ -69,37 +69,37 @@ abstract class Driver {
         return measuring && call.dueNanos >= control.measureStartNanos();
     }
 
-    private void ended(DriverCall call, boolean failed) {
+    private void completeCall(DriverCall call, boolean failed) {
         inFlight--;
-        answered.lazySet(answered.get() + 1);
+        completedCount.lazySet(completedCount.get() + 1);
         if (!failed && control.phase() == Phase.MEASURE) {
-            measured.lazySet(measured.get() + 1);
+            measuredCount.lazySet(measuredCount.get() + 1);
         }
-        onEnded(call, failed);
+        onCallCompleted(call, failed);
         if (control.phase() == Phase.STOP) {
             checkDrained();
         }
     }
 
     /** Returns the total number of completed requests, including failed ones. */
-    final long answered() {
-        return answered.get();
+    final long completedCount() {
+        return completedCount.get();
     }
 
     /** Returns the number of requests that succeeded during the measurement, including those sent before it started. */
-    final long measured() {
-        return measured.get();
+    final long measuredCount() {
+        return measuredCount.get();
     }
 
     /** Ends the measurement and returns the recorder. The time since the last success is recorded as a gap. */
     final Recorder finish(long end) {
-        mayGoOn();
+        refreshPhase();
         recorder.end(end);
         return recorder;
     }
 
     /** Returns a future that completes when the run has stopped and no request is in flight. */
-    final CompletableFuture<Void> drained() {
+    final CompletableFuture<Void> whenDrained() {
         return drained;
     }
 
@@ -112,21 +112,21 @@ abstract class Driver {
         }
 
         @Override
-        public void onAnswer(boolean found) {
-            mayGoOn();
+        public void onResponse(boolean found) {
+            refreshPhase();
             if (isMeasured(this)) {
-                recorder.success(operation, dueNanos, sentNanos, timer.nanoTime(), found);
+                recorder.recordSuccess(operation, dueNanos, sentNanos, timer.nanoTime(), found);
             }
-            ended(this, false);
+            completeCall(this, false);
         }
 
         @Override
         public void onError(String error) {
-            mayGoOn();
+            refreshPhase();
             if (isMeasured(this)) {
-                recorder.error(operation.label() + ": " + error);
+                recorder.recordError(operation.label() + ": " + error);
             }
-            ended(this, true);
+            completeCall(this, true);
         }
     }
 }

@@ -18,7 +18,7 @@ import java.util.List;
  * @param duration the duration of the measurement, or zero for no limit
  * @param pids the processes whose CPU time and memory are measured
  * @param fill whether every key is written, or every lease granted, before the run
- * @param audience the watches that are open during the run
+ * @param watchSettings the watches that are open during the run
  */
 public record LoadPlan(
         Workload workload,
@@ -33,16 +33,16 @@ public record LoadPlan(
         Duration duration,
         List<Long> pids,
         boolean fill,
-        Audience audience) {
+        WatchSettings watchSettings) {
     /** Validates the parameters. */
     public LoadPlan {
         if (ops <= 0 && (duration.isZero() || duration.isNegative())) {
             throw new IllegalArgumentException("either ops or duration must be positive");
         }
-        atLeastOne("connections", connections);
-        atLeastOne("clients", clients);
-        atLeastOne("threads", threads);
-        atLeastOne("max-in-flight", maxInFlight);
+        requirePositive("connections", connections);
+        requirePositive("clients", clients);
+        requirePositive("threads", threads);
+        requirePositive("max-in-flight", maxInFlight);
         if (threads > connections) {
             throw new IllegalArgumentException(
                     "threads is " + threads + ", must be at most connections (" + connections + ")");
@@ -77,10 +77,10 @@ public record LoadPlan(
                 duration,
                 pids,
                 fill,
-                Audience.NONE);
+                WatchSettings.NONE);
     }
 
-    private static void atLeastOne(String name, int value) {
+    private static void requirePositive(String name, int value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " is " + value + ", must be at least 1");
         }
@@ -89,15 +89,15 @@ public record LoadPlan(
     /**
      * Returns whether requests are sent on a schedule (open loop) instead of after the previous response (closed loop).
      */
-    public boolean isOpen() {
+    public boolean isOpenLoop() {
         return rate > 0;
     }
 
-    LoadPlan filling() {
+    LoadPlan preloadPlan() {
         boolean leases = workload.mix().contains(Operation.RENEW)
                 || workload.mix().contains(Operation.ATTACH)
                 || workload.mix().contains(Operation.LOCK);
-        Workload fill = workload.with(leases ? Operation.GRANT : Operation.PUT, true);
+        Workload fill = workload.withOperation(leases ? Operation.GRANT : Operation.PUT, true);
         int width = (int) Math.min(Math.max(clients, 64L), fill.keySpace());
         return new LoadPlan(
                 fill, connections, width, 0, false, width, 1, 0, fill.keySpace(), Duration.ZERO, List.of(), false);

@@ -14,8 +14,8 @@ import java.util.Map;
  * @param processes the resource usage of the measured processes
  * @param threads the CPU time of each measured process by thread type, in microseconds
  * @param ownCpuMicros the CPU time of the load generator
- * @param seen the statistics of the watch events
- * @param undrained whether requests were still in flight when the final wait timed out
+ * @param watchStats the statistics of the watch events
+ * @param drainTimedOut whether requests were still in flight when the final wait timed out
  */
 public record LoadResult(
         LoadPlan plan,
@@ -25,8 +25,8 @@ public record LoadResult(
         List<ProcessSample> processes,
         List<Map<String, Long>> threads,
         long ownCpuMicros,
-        Watchers.Seen seen,
-        boolean undrained) {
+        Watchers.WatchStats watchStats,
+        boolean drainTimedOut) {
     /** Returns the number of successful requests per second. */
     public double opsPerSecond() {
         return completed * 1e9 / measuredNanos;

@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the event loops send the requests, while the caller's thread monitors progress.
  */
 public final class LoadRun {
-    private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
-    private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * A run without a time limit is aborted after this many failures per client (about 5 seconds) if no request has
      * succeeded.
      */
-    private static final long MOST_FAILURES = 500;
+    private static final long MAX_FAILURES = 500;
 
     private final EventLoopGroup group;
     private final Function<Workload, SessionFactory> factories;
@@ -69,51 +69,55 @@ public final class LoadRun {
     }
 
     /** Runs a plan and blocks until it has finished or the stop condition is true. */
-    public LoadResult run(LoadPlan plan, BooleanSupplier over) throws IOException, InterruptedException {
+    public LoadResult run(LoadPlan plan, BooleanSupplier stopCondition) throws IOException, InterruptedException {
         if (plan.fill()) {
-            measure(plan.filling(), () -> false);
+            measure(plan.preloadPlan(), () -> false);
         }
-        return measure(plan, over);
+        return measure(plan, stopCondition);
     }
 
-    private LoadResult measure(LoadPlan plan, BooleanSupplier over) throws IOException, InterruptedException {
-        Audience audience = plan.audience();
-        if (audience.watchers() == 0) {
-            return measure(plan, over, null);
+    private LoadResult measure(LoadPlan plan, BooleanSupplier stopCondition) throws IOException, InterruptedException {
+        WatchSettings watchSettings = plan.watchSettings();
+        if (watchSettings.watchers() == 0) {
+            return measure(plan, stopCondition, null);
         }
-        Workload watched = plan.workload().with(Operation.WATCH, true);
-        if (audience.elsewhere()) {
-            watched = watched.keys(watched.firstKey() + watched.keySpace(), audience.watchers());
+        Workload watched = plan.workload().withOperation(Operation.WATCH, true);
+        if (watchSettings.watchesIdleKeys()) {
+            watched = watched.withKeyRange(watched.firstKey() + watched.keySpace(), watchSettings.watchers());
         }
         try (Watchers watchers = Watchers.open(
-                group.next(), watcherFactories.apply(watched), watched, audience.watchers(), audience.connections())) {
-            return measure(plan, over, watchers);
+                group.next(),
+                watcherFactories.apply(watched),
+                watched,
+                watchSettings.watchers(),
+                watchSettings.connections())) {
+            return measure(plan, stopCondition, watchers);
         }
     }
 
-    private LoadResult measure(LoadPlan plan, BooleanSupplier over, @Nullable Watchers watchers)
+    private LoadResult measure(LoadPlan plan, BooleanSupplier stopCondition, @Nullable Watchers watchers)
             throws IOException, InterruptedException {
         RunControl control = new RunControl();
         SessionFactory factory = factories.apply(plan.workload());
-        List<Lane> lanes = new ArrayList<>();
+        List<LoadWorker> workers = new ArrayList<>();
         try {
             for (int i = 0; i < plan.threads(); i++) {
                 EventLoop loop = group.next();
-                List<Session> sessions = open(factory, plan, loop, i);
-                lanes.add(new Lane(loop, sessions, driver(plan, control, loop, sessions, i)));
+                List<Session> sessions = openSessions(factory, plan, loop, i);
+                workers.add(new LoadWorker(loop, sessions, createDriver(plan, control, loop, sessions, i)));
             }
-            lanes.forEach(lane -> lane.loop.execute(lane.driver::begin));
-            return watch(plan, over, control, lanes, watchers);
+            workers.forEach(worker -> worker.loop.execute(worker.driver::start));
+            return monitorRun(plan, stopCondition, control, workers, watchers);
         } finally {
             control.stop();
-            lanes.forEach(lane -> lane.sessions.forEach(Session::close));
+            workers.forEach(worker -> worker.sessions.forEach(Session::close));
         }
     }
 
     /** A driver with its event loop and sessions. */
-    private record Lane(EventLoop loop, List<Session> sessions, Driver driver) {}
+    private record LoadWorker(EventLoop loop, List<Session> sessions, Driver driver) {}
 
-    private static List<Session> open(SessionFactory factory, LoadPlan plan, EventLoop loop, int part)
+    private static List<Session> openSessions(SessionFactory factory, LoadPlan plan, EventLoop loop, int part)
             throws IOException, InterruptedException {
         List<CompletableFuture<Session>> opening = new ArrayList<>();
         for (int number = part; number < plan.connections(); number += plan.threads()) {
@@ -122,95 +126,101 @@ public final class LoadRun {
         List<Session> sessions = new ArrayList<>();
         for (CompletableFuture<Session> future : opening) {
             try {
-                sessions.add(future.get(CONNECT_PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+                sessions.add(future.get(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             } catch (ExecutionException e) {
                 throw new IOException("cannot connect: " + e.getCause(), e);
             } catch (TimeoutException e) {
-                throw new IOException("no connection within " + CONNECT_PATIENCE.toSeconds() + " s", e);
+                throw new IOException("no connection within " + CONNECT_TIMEOUT.toSeconds() + " s", e);
             }
         }
         return sessions;
     }
 
-    private static Driver driver(LoadPlan plan, RunControl control, EventLoop loop, List<Session> sessions, int part) {
+    private static Driver createDriver(
+            LoadPlan plan, RunControl control, EventLoop loop, List<Session> sessions, int part) {
         Workload.Source source = plan.workload().source(part, plan.threads());
         Timer timer = Timer.of(loop);
-        if (plan.isOpen()) {
+        if (plan.isOpenLoop()) {
             long seed = plan.workload().seed() + part;
-            Arrivals arrivals = new Arrivals(plan.rate() / plan.threads(), plan.randomArrivals(), seed);
-            return new OpenLoop(control, timer, source, sessions, arrivals, share(plan.maxInFlight(), plan, part));
+            ArrivalSchedule arrivals = new ArrivalSchedule(plan.rate() / plan.threads(), plan.randomArrivals(), seed);
+            return new OpenLoop(
+                    control, timer, source, sessions, arrivals, sharePerThread(plan.maxInFlight(), plan, part));
         }
-        return new ClosedLoop(control, timer, source, sessions, share(plan.clients(), plan, part));
+        return new ClosedLoop(control, timer, source, sessions, sharePerThread(plan.clients(), plan, part));
     }
 
-    private static int share(int whole, LoadPlan plan, int part) {
+    private static int sharePerThread(int whole, LoadPlan plan, int part) {
         return Math.max(1, (whole + plan.threads() - 1 - part) / plan.threads());
     }
 
-    private static LoadResult watch(
-            LoadPlan plan, BooleanSupplier over, RunControl control, List<Lane> lanes, @Nullable Watchers watchers)
+    private static LoadResult monitorRun(
+            LoadPlan plan,
+            BooleanSupplier stopCondition,
+            RunControl control,
+            List<LoadWorker> workers,
+            @Nullable Watchers watchers)
             throws IOException, InterruptedException {
-        while (sum(lanes, Driver::answered) < plan.warmUpOps()) {
+        while (sum(workers, Driver::completedCount) < plan.warmUpOps()) {
             TimeUnit.MILLISECONDS.sleep(1);
         }
-        List<Map<String, Long>> threadsBefore = ThreadUsage.usages(plan.pids());
-        List<ProcessUsage> before = ProcessSample.usages(plan.pids());
+        List<Map<String, Long>> threadsBefore = ThreadUsage.readUsages(plan.pids());
+        List<ProcessUsage> before = ProcessSample.readUsages(plan.pids());
         long ownBefore = ownCpuMicros();
         if (watchers != null) {
             watchers.reset();
         }
         long start = System.nanoTime();
-        control.measureFrom(start);
+        control.startMeasuring(start);
         long deadline = plan.duration().isZero()
                 ? Long.MAX_VALUE
                 : start + plan.duration().toNanos();
-        long wanted = plan.ops() > 0 ? plan.ops() : Long.MAX_VALUE;
-        long hopeless = plan.duration().isZero()
-                ? sum(lanes, Driver::answered) + MOST_FAILURES * plan.clients()
+        long targetOps = plan.ops() > 0 ? plan.ops() : Long.MAX_VALUE;
+        long abortThreshold = plan.duration().isZero()
+                ? sum(workers, Driver::completedCount) + MAX_FAILURES * plan.clients()
                 : Long.MAX_VALUE;
-        while (sum(lanes, Driver::measured) < wanted
-                && (sum(lanes, Driver::measured) > 0 || sum(lanes, Driver::answered) < hopeless)
+        while (sum(workers, Driver::measuredCount) < targetOps
+                && (sum(workers, Driver::measuredCount) > 0 || sum(workers, Driver::completedCount) < abortThreshold)
                 && System.nanoTime() < deadline
-                && !over.getAsBoolean()) {
+                && !stopCondition.getAsBoolean()) {
             TimeUnit.MILLISECONDS.sleep(1);
         }
-        long completed = sum(lanes, Driver::measured);
+        long completed = sum(workers, Driver::measuredCount);
         long end = System.nanoTime();
-        List<ProcessUsage> after = ProcessSample.usages(plan.pids());
-        Watchers.Seen seen = watchers == null ? Watchers.Seen.NOTHING : watchers.seen();
+        List<ProcessUsage> after = ProcessSample.readUsages(plan.pids());
+        Watchers.WatchStats watchStats = watchers == null ? Watchers.WatchStats.EMPTY : watchers.stats();
         long own = ownCpuMicros() - ownBefore;
         List<Map<String, Long>> threads = new ArrayList<>();
         for (int i = 0; i < plan.pids().size(); i++) {
-            threads.add(ThreadUsage.between(
+            threads.add(ThreadUsage.usageBetween(
                     threadsBefore.get(i), ThreadUsage.of(plan.pids().get(i))));
         }
         control.stop();
-        boolean undrained = !drain(lanes);
+        boolean undrained = !drain(workers);
         return new LoadResult(
                 plan,
                 completed,
                 end - start,
-                merge(lanes, end),
-                ProcessSample.between(plan.pids(), before, after),
+                merge(workers, end),
+                ProcessSample.usageBetween(plan.pids(), before, after),
                 threads,
                 own,
-                seen,
+                watchStats,
                 undrained);
     }
 
-    private static long sum(List<Lane> lanes, ToLongFunction<Driver> count) {
+    private static long sum(List<LoadWorker> workers, ToLongFunction<Driver> count) {
         long sum = 0;
-        for (Lane lane : lanes) {
-            sum += count.applyAsLong(lane.driver);
+        for (LoadWorker worker : workers) {
+            sum += count.applyAsLong(worker.driver);
         }
         return sum;
     }
 
-    private static boolean drain(List<Lane> lanes) throws InterruptedException {
+    private static boolean drain(List<LoadWorker> workers) throws InterruptedException {
         CompletableFuture<?>[] all =
-                lanes.stream().map(lane -> lane.driver.drained()).toArray(CompletableFuture<?>[]::new);
+                workers.stream().map(worker -> worker.driver.whenDrained()).toArray(CompletableFuture<?>[]::new);
         try {
-            CompletableFuture.allOf(all).get(DRAIN_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.allOf(all).get(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;
@@ -219,10 +229,10 @@ public final class LoadRun {
         }
     }
 
-    private static Recorder merge(List<Lane> lanes, long end) throws InterruptedException {
+    private static Recorder merge(List<LoadWorker> workers, long end) throws InterruptedException {
         Recorder total = null;
-        for (Lane lane : lanes) {
-            Recorder recorder = finish(lane, end);
+        for (LoadWorker worker : workers) {
+            Recorder recorder = finish(worker, end);
             if (total == null) {
                 total = recorder;
             } else {
@@ -232,9 +242,9 @@ public final class LoadRun {
         return Objects.requireNonNull(total, "a run has at least one driver");
     }
 
-    private static Recorder finish(Lane lane, long end) throws InterruptedException {
+    private static Recorder finish(LoadWorker worker, long end) throws InterruptedException {
         try {
-            return lane.loop.submit(() -> lane.driver.finish(end)).get();
+            return worker.loop.submit(() -> worker.driver.finish(end)).get();
         } catch (ExecutionException e) {
             throw new IllegalStateException("a driver failed", e.getCause());
         }

@@ -23,7 +23,7 @@ public final class Mix {
     }
 
     /** Returns a mix that consists of a single operation. */
-    public static Mix only(Operation operation) {
+    public static Mix ofSingleOperation(Operation operation) {
         int[] weights = new int[Operation.count()];
         weights[operation.number()] = 1;
         return new Mix(weights);
@@ -61,7 +61,7 @@ public final class Mix {
     }
 
     /** Picks a random operation according to the weights. */
-    public Operation draw(SplittableRandom random) {
+    public Operation pickOperation(SplittableRandom random) {
         int left = random.nextInt(total);
         for (Operation operation : Operation.values()) {
             left -= weights[operation.number()];

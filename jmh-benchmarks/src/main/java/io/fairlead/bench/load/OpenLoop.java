@@ -13,7 +13,7 @@ final class OpenLoop extends Driver {
     private static final long BLOCKED_NANOS = 50_000;
 
     private final List<Session> sessions;
-    private final Arrivals arrivals;
+    private final ArrivalSchedule arrivals;
     private final int maxInFlight;
     private final ArrayDeque<DriverCall> idle = new ArrayDeque<>();
     private int created;
@@ -24,7 +24,7 @@ final class OpenLoop extends Driver {
             Timer timer,
             Workload.Source source,
             List<Session> sessions,
-            Arrivals arrivals,
+            ArrivalSchedule arrivals,
             int maxInFlight) {
         super(control, timer, source);
         this.sessions = sessions;
@@ -33,43 +33,43 @@ final class OpenLoop extends Driver {
     }
 
     @Override
-    void begin() {
+    void start() {
         arrivals.start(timer.nanoTime());
         onTimer();
     }
 
     private void onTimer() {
-        if (sendDue()) {
+        if (sendDueRequests()) {
             sessions.forEach(Session::flush);
         }
         if (!ended) {
-            long wait = arrivals.due() - timer.nanoTime();
+            long wait = arrivals.nextDueNanos() - timer.nanoTime();
             timer.schedule(this::onTimer, wait > 0 ? wait : BLOCKED_NANOS);
         }
     }
 
     /** Sends the requests that are due, up to the in-flight limit. Returns whether any were sent. */
-    private boolean sendDue() {
-        boolean any = false;
-        while (!ended && inFlight() < maxInFlight && arrivals.due() <= timer.nanoTime()) {
-            if (!mayGoOn()) {
+    private boolean sendDueRequests() {
+        boolean sentAny = false;
+        while (!ended && inFlight() < maxInFlight && arrivals.nextDueNanos() <= timer.nanoTime()) {
+            if (!refreshPhase()) {
                 ended = true;
                 break;
             }
-            send(idleCall(), arrivals.due(), timer.nanoTime());
+            send(acquireCall(), arrivals.nextDueNanos(), timer.nanoTime());
             arrivals.advance();
-            any = true;
+            sentAny = true;
         }
-        return any;
+        return sentAny;
     }
 
-    private DriverCall idleCall() {
+    private DriverCall acquireCall() {
         DriverCall call = idle.pollFirst();
         return call != null ? call : new DriverCall(sessions.get(created++ % sessions.size()));
     }
 
     @Override
-    void onEnded(DriverCall call, boolean failed) {
+    void onCallCompleted(DriverCall call, boolean failed) {
         idle.addLast(call);
     }
 }

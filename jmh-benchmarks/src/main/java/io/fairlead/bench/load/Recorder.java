@@ -17,13 +17,13 @@ public final class Recorder {
     private static final int MAX_INTERVALS = 3600;
 
     private final Histogram[] byOperation = new Histogram[Operation.count()];
-    private final Histogram lateness = newHistogram(3);
+    private final Histogram sendDelays = newHistogram(3);
     private final List<Histogram> intervals = new ArrayList<>();
     private final Map<String, Long> errors = new TreeMap<>();
     private long startNanos;
     private long lastSuccessNanos;
     private long longestGapNanos;
-    private long notFound;
+    private long notFoundCount;
 
     /** Creates a recorder whose start time is 0. */
     public Recorder() {
@@ -40,13 +40,13 @@ public final class Recorder {
         for (Operation operation : Operation.values()) {
             byOperation[operation.number()] = newHistogram(3);
         }
-        lateness.reset();
+        sendDelays.reset();
         intervals.clear();
         errors.clear();
         startNanos = now;
         lastSuccessNanos = now;
         longestGapNanos = 0;
-        notFound = 0;
+        notFoundCount = 0;
     }
 
     /**
@@ -55,20 +55,20 @@ public final class Recorder {
      * @param due the scheduled start time
      * @param sent the actual start time
      */
-    public void success(Operation operation, long due, long sent, long now, boolean found) {
+    public void recordSuccess(Operation operation, long due, long sent, long now, boolean found) {
         long latency = clamp(now - due);
         byOperation[operation.number()].recordValue(latency);
-        lateness.recordValue(clamp(sent - due));
+        sendDelays.recordValue(clamp(sent - due));
         intervalAt(now).recordValue(latency);
         longestGapNanos = Math.max(longestGapNanos, now - lastSuccessNanos);
         lastSuccessNanos = Math.max(lastSuccessNanos, now);
         if (!found) {
-            notFound++;
+            notFoundCount++;
         }
     }
 
     /** Records a failed operation. */
-    public void error(String error) {
+    public void recordError(String error) {
         errors.merge(error, 1L, Long::sum);
     }
 
@@ -94,13 +94,13 @@ public final class Recorder {
         for (int i = 0; i < byOperation.length; i++) {
             byOperation[i].add(other.byOperation[i]);
         }
-        lateness.add(other.lateness);
+        sendDelays.add(other.sendDelays);
         for (int i = 0; i < other.intervals.size(); i++) {
             intervalAt(startNanos + i * INTERVAL_NANOS).add(other.intervals.get(i));
         }
         other.errors.forEach((error, count) -> errors.merge(error, count, Long::sum));
         longestGapNanos = Math.min(longestGapNanos, other.longestGapNanos);
-        notFound += other.notFound;
+        notFoundCount += other.notFoundCount;
     }
 
     /** Latencies of one operation. */
@@ -118,8 +118,8 @@ public final class Recorder {
     }
 
     /** Returns the delays between the scheduled and actual send times, which arise in the load generator. */
-    public Histogram lateness() {
-        return lateness;
+    public Histogram sendDelays() {
+        return sendDelays;
     }
 
     /** Returns one latency histogram for each second of the run, by response time. */
@@ -128,14 +128,14 @@ public final class Recorder {
     }
 
     /** Returns the latencies of the responses between two points in time, rounded outward to whole seconds. */
-    public Histogram between(long fromNanos, long toNanos) {
-        Histogram some = newHistogram(2);
+    public Histogram latenciesBetween(long fromNanos, long toNanos) {
+        Histogram merged = newHistogram(2);
         int from = (int) Math.max(0, (fromNanos - startNanos) / INTERVAL_NANOS);
         int to = (int) Math.min(intervals.size() - 1L, (toNanos - startNanos) / INTERVAL_NANOS);
         for (int i = from; i <= to; i++) {
-            some.add(intervals.get(i));
+            merged.add(intervals.get(i));
         }
-        return some;
+        return merged;
     }
 
     /** How often each error occurred. */
@@ -149,8 +149,8 @@ public final class Recorder {
     }
 
     /** Returns the number of reads that found no key. */
-    public long notFound() {
-        return notFound;
+    public long notFoundCount() {
+        return notFoundCount;
     }
 
     /**

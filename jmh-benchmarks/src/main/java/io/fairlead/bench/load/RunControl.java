@@ -29,7 +29,7 @@ final class RunControl {
         return measureStartNanos;
     }
 
-    void measureFrom(long now) {
+    void startMeasuring(long now) {
         measureStartNanos = now;
         phase = Phase.MEASURE;
     }

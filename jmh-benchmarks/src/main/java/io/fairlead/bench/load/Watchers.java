@@ -15,7 +15,7 @@ import org.HdrHistogram.Histogram;
  */
 public final class Watchers implements AutoCloseable {
     /** The number of watch creation requests in flight per connection. */
-    private static final int CREATING = 16;
+    private static final int CREATES_IN_FLIGHT = 16;
 
     private final EventLoop loop;
     private final List<Session> sessions = new ArrayList<>();
@@ -23,9 +23,9 @@ public final class Watchers implements AutoCloseable {
     private final CompletableFuture<Void> created = new CompletableFuture<>();
     private final Workload.Source keys;
     private Operation operation = Operation.WATCH;
-    private int wanted;
-    private int begun;
-    private int standing;
+    private int targetCount;
+    private int requestedCount;
+    private int confirmedCount;
     private boolean closing;
     private long fromNanos = Long.MAX_VALUE;
     private long firstNanos;
@@ -53,8 +53,8 @@ public final class Watchers implements AutoCloseable {
             for (int i = 0; i < Math.min(connections, count); i++) {
                 opening.add(factory.open(loop, i).toCompletableFuture());
             }
-            for (CompletableFuture<Session> one : opening) {
-                watchers.sessions.add(one.get());
+            for (CompletableFuture<Session> future : opening) {
+                watchers.sessions.add(future.get());
             }
             Operation watches = workload.mix().contains(Operation.WATCH_FROM) ? Operation.WATCH_FROM : Operation.WATCH;
             loop.execute(() -> watchers.begin(watches, count));
@@ -68,23 +68,23 @@ public final class Watchers implements AutoCloseable {
 
     private void begin(Operation watches, int count) {
         operation = watches;
-        wanted = count;
-        for (int i = 0; i < CREATING; i++) {
-            sessions.forEach(this::watchAnother);
+        targetCount = count;
+        for (int i = 0; i < CREATES_IN_FLIGHT; i++) {
+            sessions.forEach(this::createNextWatch);
         }
         sessions.forEach(Session::flush);
     }
 
-    private void watchAnother(Session session) {
-        if (begun < wanted && !closing) {
-            begun++;
+    private void createNextWatch(Session session) {
+        if (requestedCount < targetCount && !closing) {
+            requestedCount++;
             new Watch(session).begin();
         }
     }
 
     /** Resets the event count and the delays. */
     public void reset() {
-        onLoop(() -> {
+        runOnEventLoop(() -> {
             fromNanos = System.nanoTime();
             events = 0;
             firstNanos = 0;
@@ -94,10 +94,10 @@ public final class Watchers implements AutoCloseable {
     }
 
     /** Returns the event statistics since the last {@link #reset}. */
-    public Seen seen() {
-        Seen[] seen = new Seen[1];
-        onLoop(() -> seen[0] = new Seen(events, firstNanos, lastNanos, lost, delays.copy()));
-        return seen[0];
+    public WatchStats stats() {
+        WatchStats[] stats = new WatchStats[1];
+        runOnEventLoop(() -> stats[0] = new WatchStats(events, firstNanos, lastNanos, lost, delays.copy()));
+        return stats[0];
     }
 
     /**
@@ -109,18 +109,18 @@ public final class Watchers implements AutoCloseable {
      * @param lost the number of watches that have failed since they were created
      * @param delays the delays from writer to watcher, in nanoseconds
      */
-    public record Seen(long events, long firstNanos, long lastNanos, long lost, Histogram delays) {
+    public record WatchStats(long events, long firstNanos, long lastNanos, long lost, Histogram delays) {
         /** The statistics of a run without watches. */
-        static final Seen NOTHING = new Seen(0, 0, 0, 0, Recorder.newHistogram(3));
+        static final WatchStats EMPTY = new WatchStats(0, 0, 0, 0, Recorder.newHistogram(3));
     }
 
-    private void onLoop(Runnable task) {
+    private void runOnEventLoop(Runnable task) {
         loop.submit(task).syncUninterruptibly();
     }
 
     @Override
     public void close() {
-        onLoop(() -> {
+        runOnEventLoop(() -> {
             closing = true;
             sessions.forEach(Session::close);
         });
@@ -136,16 +136,16 @@ public final class Watchers implements AutoCloseable {
         void begin() {
             operation = Watchers.this.operation;
             sentNanos = System.nanoTime();
-            session.issue(operation, keys.nextKey(), this);
+            session.sendRequest(operation, keys.nextKey(), this);
         }
 
         @Override
-        public void onAnswer(boolean found) {
-            standing++;
-            if (standing == wanted) {
+        public void onResponse(boolean found) {
+            confirmedCount++;
+            if (confirmedCount == targetCount) {
                 created.complete(null);
             }
-            watchAnother(session);
+            createNextWatch(session);
         }
 
         @Override

@@ -27,25 +27,26 @@ public record Workload(
      * The lease settings of a workload.
      *
      * @param ttlSeconds the TTL of each lease
-     * @param keysEach the number of consecutive keys that share a lease
+     * @param keysPerLease the number of consecutive keys that share a lease
      */
-    public record Leases(long ttlSeconds, long keysEach) {
+    public record Leases(long ttlSeconds, long keysPerLease) {
         /** One lease per key, with a TTL that is longer than a run. */
-        public static final Leases LASTING = new Leases(3600, 1);
+        public static final Leases LONG_LIVED = new Leases(3600, 1);
     }
 
     /** Creates a workload that starts at key 0 and uses long-lived leases. */
     public Workload(Mix mix, int keyBytes, int valueBytes, long keySpace, boolean sequential, long seed) {
-        this(mix, keyBytes, valueBytes, keySpace, sequential, seed, 0, Leases.LASTING);
+        this(mix, keyBytes, valueBytes, keySpace, sequential, seed, 0, Leases.LONG_LIVED);
     }
 
     /** Returns a copy that performs only the given operation on the same keys. */
-    public Workload with(Operation operation, boolean inOrder) {
-        return new Workload(Mix.only(operation), keyBytes, valueBytes, keySpace, inOrder, seed, firstKey, leases);
+    public Workload withOperation(Operation operation, boolean inOrder) {
+        return new Workload(
+                Mix.ofSingleOperation(operation), keyBytes, valueBytes, keySpace, inOrder, seed, firstKey, leases);
     }
 
     /** Returns a copy that uses {@code count} keys, starting at key number {@code first}. */
-    public Workload keys(long first, long count) {
+    public Workload withKeyRange(long first, long count) {
         return new Workload(mix, keyBytes, valueBytes, count, sequential, seed, first, leases);
     }
 
@@ -78,7 +79,7 @@ public record Workload(
 
         /** The next operation. */
         public Operation nextOperation() {
-            return mix.draw(random);
+            return mix.pickOperation(random);
         }
 
         /** The number of the next key. */

@@ -53,11 +53,11 @@ final class EndlessLog implements AutoCloseable {
         log.sync();
         next = (next + 1) % BATCHES;
         if (next == 0) {
-            background.execute(this::tidy);
+            background.execute(this::compactAndPreallocate);
         }
     }
 
-    private void tidy() {
+    private void compactAndPreallocate() {
         try {
             log.compact(Long.MAX_VALUE);
             log.prepareNextSegment();

@@ -48,7 +48,7 @@ public class LogAppend {
     public String directory = "";
 
     private @Nullable EndlessLog log;
-    private @Nullable BareFile bare;
+    private @Nullable BaselineFile plainFile;
 
     /**
      * The time spent writing to the log and to the plain file. They alternate, so that both see the same disk
@@ -56,7 +56,7 @@ public class LogAppend {
      */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
-    public static class Turns {
+    public static class WriteTimes {
         /** The nanoseconds spent writing to the log. */
         public long logNanos;
         /** The nanoseconds spent writing to the plain file. */
@@ -70,14 +70,14 @@ public class LogAppend {
         delete(root);
         Files.createDirectories(root);
         log = new EndlessLog(root, BATCH_BYTES, entryBytes);
-        bare = new BareFile(root.resolve("bare"), EndlessLog.SEGMENT_BYTES, BATCH_BYTES);
+        plainFile = new BaselineFile(root.resolve("bare"), EndlessLog.SEGMENT_BYTES, BATCH_BYTES);
     }
 
     /** Deletes the log and the plain file. */
     @TearDown
     public void tearDown() throws IOException {
         log().close();
-        bare().close();
+        plainFile().close();
         delete(Path.of(directory));
     }
 
@@ -85,8 +85,8 @@ public class LogAppend {
         return java.util.Objects.requireNonNull(log);
     }
 
-    private BareFile bare() {
-        return java.util.Objects.requireNonNull(bare);
+    private BaselineFile plainFile() {
+        return java.util.Objects.requireNonNull(plainFile);
     }
 
     private static void delete(Path root) throws IOException {
@@ -110,16 +110,16 @@ public class LogAppend {
      * logNanos}.
      */
     @Benchmark
-    public void byTurns(Turns turns) throws IOException {
+    public void byTurns(WriteTimes times) throws IOException {
         long begin = System.nanoTime();
         for (int i = 0; i < TURN; i++) {
-            bare().append();
+            plainFile().append();
         }
         long middle = System.nanoTime();
         for (int i = 0; i < TURN; i++) {
             log().append();
         }
-        turns.bareNanos += middle - begin;
-        turns.logNanos += System.nanoTime() - middle;
+        times.bareNanos += middle - begin;
+        times.logNanos += System.nanoTime() - middle;
     }
 }

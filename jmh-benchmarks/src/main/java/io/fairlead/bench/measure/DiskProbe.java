@@ -47,16 +47,16 @@ public final class DiskProbe {
             channel.force(true);
             double rate = 0;
             for (int burst = 0; burst < BURSTS; burst++) {
-                rate = Math.max(rate, 1e9 / median(burst(channel, block)));
+                rate = Math.max(rate, 1e9 / median(timeSyncs(channel, block)));
             }
-            observe(rate);
+            recordRate(rate);
             return rate;
         } finally {
             Files.deleteIfExists(file);
         }
     }
 
-    private static long[] burst(FileChannel channel, ByteBuffer block) throws IOException {
+    private static long[] timeSyncs(FileChannel channel, ByteBuffer block) throws IOException {
         long[] times = new long[SYNCS];
         for (int i = 0; i < SYNCS; i++) {
             long start = System.nanoTime();
@@ -68,7 +68,7 @@ public final class DiskProbe {
     }
 
     /** Updates the best observed sync rate. */
-    void observe(double syncsPerSecond) {
+    void recordRate(double syncsPerSecond) {
         best = Math.max(best, syncsPerSecond);
     }
 
@@ -82,8 +82,8 @@ public final class DiskProbe {
      *
      * @return false if it is still throttled after the timeout
      */
-    public boolean awaitRecovery(long patienceMillis) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + patienceMillis * 1_000_000;
+    public boolean awaitRecovery(long timeoutMillis) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeoutMillis * 1_000_000;
         while (isThrottled(syncsPerSecond())) {
             if (System.nanoTime() >= deadline) {
                 return false;

@@ -20,7 +20,7 @@ public record ProcessSample(long pid, long userMicros, long systemMicros, long r
     }
 
     /** Reads the current resource usage of each process. */
-    public static List<ProcessUsage> usages(List<Long> pids) throws IOException {
+    public static List<ProcessUsage> readUsages(List<Long> pids) throws IOException {
         List<ProcessUsage> usages = new ArrayList<>(pids.size());
         for (long pid : pids) {
             usages.add(ProcessUsage.of(pid));
@@ -28,8 +28,9 @@ public record ProcessSample(long pid, long userMicros, long systemMicros, long r
         return usages;
     }
 
-    /** The differences between two {@linkplain #usages samples} of the same processes. */
-    public static List<ProcessSample> between(List<Long> pids, List<ProcessUsage> before, List<ProcessUsage> after) {
+    /** The differences between two {@linkplain #readUsages samples} of the same processes. */
+    public static List<ProcessSample> usageBetween(
+            List<Long> pids, List<ProcessUsage> before, List<ProcessUsage> after) {
         List<ProcessSample> samples = new ArrayList<>(pids.size());
         for (int i = 0; i < pids.size(); i++) {
             ProcessUsage from = before.get(i);

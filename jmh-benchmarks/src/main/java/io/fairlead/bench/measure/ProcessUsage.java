@@ -56,10 +56,10 @@ public record ProcessUsage(long userMicros, long systemMicros, long residentByte
         // The array starts at field 3 of the stat file; utime is field 14 and stime is field 15.
         long user = Long.parseLong(fields[11]) * MICROS_PER_TICK;
         long system = Long.parseLong(fields[12]) * MICROS_PER_TICK;
-        return new ProcessUsage(user, system, kibibytes(status, "VmRSS:"), kibibytes(status, "VmHWM:"));
+        return new ProcessUsage(user, system, parseMemoryBytes(status, "VmRSS:"), parseMemoryBytes(status, "VmHWM:"));
     }
 
-    private static long kibibytes(String status, String key) {
+    private static long parseMemoryBytes(String status, String key) {
         for (String line : status.split("\n", -1)) {
             if (line.startsWith(key)) {
                 String value = line.substring(key.length()).strip();

@@ -26,7 +26,7 @@ public final class StageTimes {
     public static final class Histogram {
         private double count;
         private double seconds;
-        private final TreeMap<Double, Double> upTo = new TreeMap<>();
+        private final TreeMap<Double, Double> buckets = new TreeMap<>();
 
         /** Returns the number of samples. */
         public double count() {
@@ -42,27 +42,28 @@ public final class StageTimes {
          * Returns an upper bound for the given quantile, in microseconds. It is a bucket boundary, so it can be up to
          * twice the true value.
          */
-        public double boundMicros(double share) {
-            for (Map.Entry<Double, Double> bucket : upTo.entrySet()) {
-                if (bucket.getValue() >= share * count) {
+        public double quantileBoundMicros(double quantile) {
+            for (Map.Entry<Double, Double> bucket : buckets.entrySet()) {
+                if (bucket.getValue() >= quantile * count) {
                     return bucket.getKey() * 1e6;
                 }
             }
             return Double.POSITIVE_INFINITY;
         }
 
-        private Histogram since(Histogram before) {
+        private Histogram deltaSince(Histogram before) {
             Histogram difference = new Histogram();
             difference.count = count - before.count;
             difference.seconds = seconds - before.seconds;
-            upTo.forEach((bound, value) -> difference.upTo.put(bound, value - before.upTo.getOrDefault(bound, 0.0)));
+            buckets.forEach(
+                    (bound, value) -> difference.buckets.put(bound, value - before.buckets.getOrDefault(bound, 0.0)));
             return difference;
         }
     }
 
     /** Fetches the stage histograms of the member at this address. */
     public static StageTimes of(InetSocketAddress member) throws IOException, InterruptedException {
-        return parse(MetricsPage.of(member));
+        return parse(MetricsScraper.fetchMetrics(member));
     }
 
     static StageTimes parse(String page) {
@@ -70,21 +71,21 @@ public final class StageTimes {
         page.lines().forEach(line -> {
             Matcher sample = SAMPLE.matcher(line);
             if (sample.matches()) {
-                Map<String, String> labels = labels(sample.group(3));
+                Map<String, String> labels = parseLabels(sample.group(3));
                 String stage = labels.getOrDefault("stage", "log-sync");
                 Histogram histogram = stages.computeIfAbsent(stage, name -> new Histogram());
                 double value = Double.parseDouble(sample.group(4));
                 switch (sample.group(2)) {
                     case "sum" -> histogram.seconds = value;
                     case "count" -> histogram.count = value;
-                    default -> histogram.upTo.put(bound(labels.getOrDefault("le", "+Inf")), value);
+                    default -> histogram.buckets.put(parseBucketBound(labels.getOrDefault("le", "+Inf")), value);
                 }
             }
         });
         return new StageTimes(stages);
     }
 
-    private static Map<String, String> labels(@org.jspecify.annotations.Nullable String text) {
+    private static Map<String, String> parseLabels(@org.jspecify.annotations.Nullable String text) {
         Map<String, String> labels = new LinkedHashMap<>();
         if (text != null) {
             Matcher label = LABEL.matcher(text);
@@ -95,15 +96,15 @@ public final class StageTimes {
         return labels;
     }
 
-    private static double bound(String text) {
+    private static double parseBucketBound(String text) {
         return text.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
     }
 
     /** Returns each stage's histogram of the samples since an earlier reading. */
-    public Map<String, Histogram> since(StageTimes before) {
+    public Map<String, Histogram> deltaSince(StageTimes before) {
         Map<String, Histogram> difference = new LinkedHashMap<>();
         stages.forEach((stage, histogram) ->
-                difference.put(stage, histogram.since(before.stages.getOrDefault(stage, new Histogram()))));
+                difference.put(stage, histogram.deltaSince(before.stages.getOrDefault(stage, new Histogram()))));
         return difference;
     }
 }

@@ -25,7 +25,10 @@ public final class ThreadUsage {
             for (Path task : tasks.toList()) {
                 try {
                     String stat = new String(Files.readAllBytes(task.resolve("stat")), StandardCharsets.ISO_8859_1);
-                    byKind.merge(kind(stat), ProcessUsage.parse(stat, "").cpuMicros(), Long::sum);
+                    byKind.merge(
+                            normalizedThreadName(stat),
+                            ProcessUsage.parse(stat, "").cpuMicros(),
+                            Long::sum);
                 } catch (NoSuchFileException e) {
                     // The thread has exited since the directory was listed.
                 }
@@ -38,13 +41,13 @@ public final class ThreadUsage {
      * Extracts the thread name from a {@code stat} file, and replaces its numbers so that all threads of a pool have
      * the same name.
      */
-    static String kind(String stat) {
+    static String normalizedThreadName(String stat) {
         String name = stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
         return name.replaceAll("[0-9]+", "N");
     }
 
     /** Reads the CPU time by thread type for each process. */
-    public static List<Map<String, Long>> usages(List<Long> pids) throws IOException {
+    public static List<Map<String, Long>> readUsages(List<Long> pids) throws IOException {
         Map<Long, Map<String, Long>> all = new LinkedHashMap<>();
         for (long pid : pids) {
             all.put(pid, of(pid));
@@ -53,7 +56,7 @@ public final class ThreadUsage {
     }
 
     /** Returns the CPU time between two readings by thread type, in descending order. */
-    public static Map<String, Long> between(Map<String, Long> before, Map<String, Long> after) {
+    public static Map<String, Long> usageBetween(Map<String, Long> before, Map<String, Long> after) {
         Map<String, Long> result = new LinkedHashMap<>();
         after.entrySet().stream()
                 .map(entry -> Map.entry(entry.getKey(), entry.getValue() - before.getOrDefault(entry.getKey(), 0L)))

@@ -50,7 +50,7 @@ public final class Chart {
     }
 
     /** Adds a line. */
-    public Chart line(String name, double[] xs, double[] ys) {
+    public Chart addLine(String name, double[] xs, double[] ys) {
         lines.add(new Line(name, xs.clone(), ys.clone()));
         return this;
     }
@@ -60,25 +60,25 @@ public final class Chart {
         Scale horizontal = scale(x, true, LEFT, WIDTH - RIGHT);
         Scale vertical = scale(y, false, HEIGHT - BOTTOM, TOP);
         StringBuilder out = new StringBuilder();
-        Svg.open(WIDTH, HEIGHT, out);
-        Svg.text(WIDTH / 2.0, 18, "middle", "bold", title, out);
+        Svg.startDocument(WIDTH, HEIGHT, out);
+        Svg.drawText(WIDTH / 2.0, 18, "middle", "bold", title, out);
         for (double tick : horizontal.ticks()) {
-            double at = horizontal.at(tick);
-            Svg.rule(at, TOP, at, HEIGHT - BOTTOM, out);
-            Svg.text(at, HEIGHT - BOTTOM + 16.0, "middle", "normal", Svg.number(tick), out);
+            double at = horizontal.coordinateOf(tick);
+            Svg.drawGridLine(at, TOP, at, HEIGHT - BOTTOM, out);
+            Svg.drawText(at, HEIGHT - BOTTOM + 16.0, "middle", "normal", Svg.formatNumber(tick), out);
         }
         for (double tick : vertical.ticks()) {
-            double at = vertical.at(tick);
-            Svg.rule(LEFT, at, WIDTH - RIGHT, at, out);
-            Svg.text(LEFT - 6.0, at + 4, "end", "normal", Svg.number(tick), out);
+            double at = vertical.coordinateOf(tick);
+            Svg.drawGridLine(LEFT, at, WIDTH - RIGHT, at, out);
+            Svg.drawText(LEFT - 6.0, at + 4, "end", "normal", Svg.formatNumber(tick), out);
         }
-        Svg.text((LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - 10.0, "middle", "normal", x.label, out);
-        Svg.text(8, TOP - 10.0, "start", "normal", y.label, out);
+        Svg.drawText((LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - 10.0, "middle", "normal", x.label, out);
+        Svg.drawText(8, TOP - 10.0, "start", "normal", y.label, out);
         for (int i = 0; i < lines.size(); i++) {
             draw(lines.get(i), COLOURS[i % COLOURS.length], horizontal, vertical, out);
             double top = TOP + 14.0 + 15 * i;
-            Svg.bar(LEFT + 10.0, top - 8, 14, 4, COLOURS[i % COLOURS.length], out);
-            Svg.text(LEFT + 30.0, top - 2, "start", "normal", lines.get(i).name, out);
+            Svg.drawBar(LEFT + 10.0, top - 8, 14, 4, COLOURS[i % COLOURS.length], out);
+            Svg.drawText(LEFT + 30.0, top - 2, "start", "normal", lines.get(i).name, out);
         }
         return out.append("</svg>\n").toString();
     }
@@ -88,7 +88,8 @@ public final class Chart {
                 .append(colour)
                 .append("\" points=\"");
         for (int i = 0; i < line.xs.length; i++) {
-            out.append(String.format(Locale.ROOT, "%.1f,%.1f ", horizontal.at(line.xs[i]), vertical.at(line.ys[i])));
+            out.append(String.format(
+                    Locale.ROOT, "%.1f,%.1f ", horizontal.coordinateOf(line.xs[i]), vertical.coordinateOf(line.ys[i])));
         }
         out.append("\"/>\n");
     }

@@ -17,7 +17,7 @@ public final class Conditions {
     private Conditions() {}
 
     /** Returns the current hardware, operating system, JDK, JVM flags, Git commit and time. */
-    public static Map<String, Object> now() {
+    public static Map<String, Object> captureEnvironment() {
         Map<String, Object> conditions = new LinkedHashMap<>();
         conditions.put("date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
         conditions.put("cpu", cpuModel());
@@ -32,20 +32,20 @@ public final class Conditions {
                         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                                 .filter(argument -> argument.startsWith("-X"))
                                 .toList()));
-        conditions.put("commit", commit());
+        conditions.put("commit", gitCommit());
         return conditions;
     }
 
     private static String cpuModel() {
-        return field(Path.of("/proc/cpuinfo"), "model name");
+        return readField(Path.of("/proc/cpuinfo"), "model name");
     }
 
     private static long memoryMebibytes() {
-        String kibibytes = field(Path.of("/proc/meminfo"), "MemTotal").replaceAll("[^0-9]", "");
+        String kibibytes = readField(Path.of("/proc/meminfo"), "MemTotal").replaceAll("[^0-9]", "");
         return kibibytes.isEmpty() ? 0 : Long.parseLong(kibibytes) >> 10;
     }
 
-    private static String field(Path file, String name) {
+    private static String readField(Path file, String name) {
         try {
             for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
                 if (line.startsWith(name)) {
@@ -58,7 +58,7 @@ public final class Conditions {
         return "unknown";
     }
 
-    private static String commit() {
+    private static String gitCommit() {
         try {
             Process git = new ProcessBuilder("git", "describe", "--always", "--dirty", "--abbrev=10")
                     .redirectError(ProcessBuilder.Redirect.DISCARD)

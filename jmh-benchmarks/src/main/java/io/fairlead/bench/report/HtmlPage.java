@@ -14,7 +14,7 @@ public final class HtmlPage {
     }
 
     /** Adds a table of names and values. */
-    public HtmlPage facts(Map<String, ?> facts) {
+    public HtmlPage addKeyValueTable(Map<String, ?> facts) {
         body.append("<table class=\"facts\">\n");
         facts.forEach((name, value) -> body.append("<tr><th>")
                 .append(Svg.escape(name))
@@ -26,7 +26,7 @@ public final class HtmlPage {
     }
 
     /** Adds a table with a header row. */
-    public HtmlPage table(List<String> head, List<List<String>> rows) {
+    public HtmlPage addTable(List<String> head, List<List<String>> rows) {
         body.append("<table>\n<tr>");
         head.forEach(cell -> body.append("<th>").append(Svg.escape(cell)).append("</th>"));
         body.append("</tr>\n");
@@ -40,13 +40,13 @@ public final class HtmlPage {
     }
 
     /** Adds a heading. */
-    public HtmlPage heading(String text) {
+    public HtmlPage addHeading(String text) {
         body.append("<h2>").append(Svg.escape(text)).append("</h2>\n");
         return this;
     }
 
     /** Adds an SVG image. */
-    public HtmlPage svg(String svg) {
+    public HtmlPage addSvg(String svg) {
         body.append("<figure>\n").append(svg).append("</figure>\n");
         return this;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Json {
     private final String text;
-    private int at;
+    private int position;
 
     private Json(String text) {
         this.text = text;
@@ -31,7 +31,7 @@ public final class Json {
         } else if (value instanceof List<?> list) {
             writeList(list, indent, out);
         } else if (value instanceof Double number) {
-            out.append(Double.isFinite(number) ? shortest(number) : "null");
+            out.append(Double.isFinite(number) ? formatNumber(number) : "null");
         } else if (value instanceof Number || value instanceof Boolean || value == null) {
             out.append(value);
         } else {
@@ -39,7 +39,7 @@ public final class Json {
         }
     }
 
-    private static String shortest(double number) {
+    private static String formatNumber(double number) {
         double rounded = Math.rint(number * 1000) / 1000;
         return rounded == Math.rint(rounded) && Math.abs(rounded) < 1e15
                 ? Long.toString((long) rounded)
@@ -97,10 +97,10 @@ public final class Json {
      */
     public static @Nullable Object parse(String text) {
         Json json = new Json(text);
-        Object value = json.value();
-        json.skipBlanks();
-        if (json.at < text.length()) {
-            throw json.wrong("unexpected text after the value");
+        Object value = json.parseValue();
+        json.skipWhitespace();
+        if (json.position < text.length()) {
+            throw json.syntaxError("unexpected text after the value");
         }
         return value;
     }
@@ -114,93 +114,93 @@ public final class Json {
         throw new IllegalArgumentException("not an object");
     }
 
-    private @Nullable Object value() {
-        skipBlanks();
+    private @Nullable Object parseValue() {
+        skipWhitespace();
         char c = peek();
         if (c == '{') {
-            return object();
+            return parseMap();
         } else if (c == '[') {
-            return array();
+            return parseArray();
         } else if (c == '"') {
-            return string();
+            return parseString();
         }
-        int from = at;
-        while (at < text.length() && ",]} \n\r\t".indexOf(text.charAt(at)) < 0) {
-            at++;
+        int from = position;
+        while (position < text.length() && ",]} \n\r\t".indexOf(text.charAt(position)) < 0) {
+            position++;
         }
-        return scalar(text.substring(from, at));
+        return parseScalar(text.substring(from, position));
     }
 
-    private @Nullable Object scalar(String word) {
+    private @Nullable Object parseScalar(String word) {
         return switch (word) {
             case "null" -> null;
             case "true" -> true;
             case "false" -> false;
-            default -> number(word);
+            default -> parseNumber(word);
         };
     }
 
-    private Double number(String word) {
+    private Double parseNumber(String word) {
         try {
             return Double.valueOf(word);
         } catch (NumberFormatException e) {
-            throw wrong("'" + word + "' is not a valid value");
+            throw syntaxError("'" + word + "' is not a valid value");
         }
     }
 
-    private Map<String, @Nullable Object> object() {
+    private Map<String, @Nullable Object> parseMap() {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
-        at++;
-        skipBlanks();
+        position++;
+        skipWhitespace();
         while (peek() != '}') {
-            String key = string();
-            skipBlanks();
+            String key = parseString();
+            skipWhitespace();
             expect(':');
-            map.put(key, value());
-            skipBlanks();
+            map.put(key, parseValue());
+            skipWhitespace();
             if (peek() == ',') {
-                at++;
-                skipBlanks();
+                position++;
+                skipWhitespace();
             } else if (peek() != '}') {
-                throw wrong("expected , or }");
+                throw syntaxError("expected , or }");
             }
         }
-        at++;
+        position++;
         return map;
     }
 
-    private List<@Nullable Object> array() {
+    private List<@Nullable Object> parseArray() {
         List<@Nullable Object> list = new ArrayList<>();
-        at++;
-        skipBlanks();
+        position++;
+        skipWhitespace();
         while (peek() != ']') {
-            list.add(value());
-            skipBlanks();
+            list.add(parseValue());
+            skipWhitespace();
             if (peek() == ',') {
-                at++;
+                position++;
             } else if (peek() != ']') {
-                throw wrong("expected , or ]");
+                throw syntaxError("expected , or ]");
             }
-            skipBlanks();
+            skipWhitespace();
         }
-        at++;
+        position++;
         return list;
     }
 
-    private String string() {
+    private String parseString() {
         expect('"');
         StringBuilder out = new StringBuilder();
         while (peek() != '"') {
-            char c = text.charAt(at++);
-            out.append(c == '\\' ? escaped() : c);
+            char c = text.charAt(position++);
+            out.append(c == '\\' ? parseEscape() : c);
         }
-        at++;
+        position++;
         return out.toString();
     }
 
-    private char escaped() {
+    private char parseEscape() {
         char c = peek();
-        at++;
+        position++;
         return switch (c) {
             case 'n' -> '\n';
             case 't' -> '\t';
@@ -208,8 +208,8 @@ public final class Json {
             case 'b' -> '\b';
             case 'f' -> '\f';
             case 'u' -> {
-                at += 4;
-                yield (char) Integer.parseInt(text.substring(at - 4, at), 16);
+                position += 4;
+                yield (char) Integer.parseInt(text.substring(position - 4, position), 16);
             }
             default -> c;
         };
@@ -217,25 +217,25 @@ public final class Json {
 
     private void expect(char c) {
         if (peek() != c) {
-            throw wrong("expected " + c);
+            throw syntaxError("expected " + c);
         }
-        at++;
+        position++;
     }
 
     private char peek() {
-        if (at >= text.length()) {
-            throw wrong("unexpected end");
+        if (position >= text.length()) {
+            throw syntaxError("unexpected end");
         }
-        return text.charAt(at);
+        return text.charAt(position);
     }
 
-    private void skipBlanks() {
-        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-            at++;
+    private void skipWhitespace() {
+        while (position < text.length() && Character.isWhitespace(text.charAt(position))) {
+            position++;
         }
     }
 
-    private IllegalArgumentException wrong(String what) {
-        return new IllegalArgumentException(what + " at position " + at);
+    private IllegalArgumentException syntaxError(String message) {
+        return new IllegalArgumentException(message + " at position " + position);
     }
 }

@@ -31,7 +31,7 @@ public final class LoadReport {
 
     /** Returns a one-line description of a load plan. */
     public static String describe(LoadPlan plan) {
-        String loop = plan.isOpen()
+        String loop = plan.isOpenLoop()
                 ? String.format(
                         Locale.ROOT,
                         "open loop, %,.0f per second%s",
@@ -54,46 +54,54 @@ public final class LoadReport {
         Recorder recorder = result.recorder();
         Histogram total = recorder.total();
         out.println(describe(result.plan()));
-        line(out, "throughput", "%,.0f ops/s, %,d ops in %.2f s", result.opsPerSecond(), result.completed(), seconds());
-        line(out, "latency", "%s", latencies(total));
+        printLine(
+                out,
+                "throughput",
+                "%,.0f ops/s, %,d ops in %.2f s",
+                result.opsPerSecond(),
+                result.completed(),
+                seconds());
+        printLine(out, "latency", "%s", formatLatencies(total));
         Map<Operation, Integer> mix = result.plan().workload().mix().weights();
         if (mix.size() > 1) {
-            mix.keySet().forEach(op -> line(out, "  " + op.label(), "%s", latencies(recorder.histogram(op))));
+            mix.keySet()
+                    .forEach(op -> printLine(out, "  " + op.label(), "%s", formatLatencies(recorder.histogram(op))));
         }
-        line(out, "longest gap", "%s", time(recorder.longestGapNanos()));
-        line(
+        printLine(out, "longest gap", "%s", formatDuration(recorder.longestGapNanos()));
+        printLine(
                 out,
                 "errors",
                 "%,d%s",
                 recorder.errorCount(),
-                result.undrained() ? ", and some requests never completed" : "");
+                result.drainTimedOut() ? ", and some requests never completed" : "");
         recorder.errors().forEach((error, count) -> out.printf(Locale.ROOT, "    %,d x %s%n", count, error));
-        if (recorder.notFound() > 0) {
-            line(out, "not found", "%,d reads found no key; --fill writes them all first", recorder.notFound());
+        if (recorder.notFoundCount() > 0) {
+            printLine(
+                    out, "not found", "%,d reads found no key; --fill writes them all first", recorder.notFoundCount());
         }
-        if (result.plan().audience().watchers() > 0) {
+        if (result.plan().watchSettings().watchers() > 0) {
             printEvents(out);
         }
         if (!result.processes().isEmpty()) {
             printCpu(out);
         }
-        line(out, "client CPU", "%.2f us/op", result.perOp(result.ownCpuMicros()));
-        if (result.plan().isOpen()) {
-            line(out, "send delay", "%s", latencies(recorder.lateness()));
+        printLine(out, "client CPU", "%.2f us/op", result.perOp(result.ownCpuMicros()));
+        if (result.plan().isOpenLoop()) {
+            printLine(out, "send delay", "%s", formatLatencies(recorder.sendDelays()));
         }
     }
 
     private void printEvents(PrintStream out) {
-        Watchers.Seen seen = result.seen();
-        line(
+        Watchers.WatchStats stats = result.watchStats();
+        printLine(
                 out,
                 "events",
                 "%,d to %,d watchers",
-                seen.events(),
-                result.plan().audience().watchers());
-        line(out, "  delivered", "%s", latencies(seen.delays()));
-        if (seen.lost() > 0) {
-            line(out, "  lost", "%,d watches", seen.lost());
+                stats.events(),
+                result.plan().watchSettings().watchers());
+        printLine(out, "  delivered", "%s", formatLatencies(stats.delays()));
+        if (stats.lost() > 0) {
+            printLine(out, "  lost", "%,d watches", stats.lost());
         }
     }
 
@@ -104,7 +112,7 @@ public final class LoadReport {
             user += process.userMicros();
             system += process.systemMicros();
         }
-        line(
+        printLine(
                 out,
                 "server CPU",
                 "%.1f us/op (%.1f user + %.1f system)",
@@ -112,7 +120,7 @@ public final class LoadReport {
                 result.perOp(user),
                 result.perOp(system));
         for (ProcessSample process : result.processes()) {
-            line(
+            printLine(
                     out,
                     "  pid " + process.pid(),
                     "%.1f us/op (%.1f + %.1f), %,d MiB resident, %,d MiB peak",
@@ -140,18 +148,18 @@ public final class LoadReport {
         return result.measuredNanos() / 1e9;
     }
 
-    private static void line(PrintStream out, String name, String format, Object... values) {
+    private static void printLine(PrintStream out, String name, String format, Object... values) {
         out.printf(Locale.ROOT, "  %-13s%s%n", name, String.format(Locale.ROOT, format, values));
     }
 
-    private static String latencies(Histogram histogram) {
-        return "p50 " + time(histogram.getValueAtPercentile(50))
-                + ", p99 " + time(histogram.getValueAtPercentile(99))
-                + ", p99.9 " + time(histogram.getValueAtPercentile(99.9))
-                + ", max " + time(histogram.getMaxValue());
+    private static String formatLatencies(Histogram histogram) {
+        return "p50 " + formatDuration(histogram.getValueAtPercentile(50))
+                + ", p99 " + formatDuration(histogram.getValueAtPercentile(99))
+                + ", p99.9 " + formatDuration(histogram.getValueAtPercentile(99.9))
+                + ", max " + formatDuration(histogram.getMaxValue());
     }
 
-    private static String time(long nanos) {
+    private static String formatDuration(long nanos) {
         if (nanos < 1_000_000) {
             return String.format(Locale.ROOT, "%.0f us", nanos / 1e3);
         }
@@ -169,25 +177,25 @@ public final class LoadReport {
         json.put("value_bytes", plan.workload().valueBytes());
         json.put("key_space", plan.workload().keySpace());
         json.put("connections", plan.connections());
-        json.put(plan.isOpen() ? "rate" : "clients", plan.isOpen() ? plan.rate() : plan.clients());
+        json.put(plan.isOpenLoop() ? "rate" : "clients", plan.isOpenLoop() ? plan.rate() : plan.clients());
         json.put("warm_up_ops", plan.warmUpOps());
         json.put("ops", result.completed());
         json.put("seconds", seconds());
         json.put("ops_per_second", result.opsPerSecond());
-        json.put("latency_us", micros(recorder.total()));
+        json.put("latency_us", latenciesToJson(recorder.total()));
         for (Operation operation : plan.workload().mix().weights().keySet()) {
-            json.put("latency_us_" + operation.label(), micros(recorder.histogram(operation)));
+            json.put("latency_us_" + operation.label(), latenciesToJson(recorder.histogram(operation)));
         }
-        json.put("sent_late_us", micros(recorder.lateness()));
+        json.put("sent_late_us", latenciesToJson(recorder.sendDelays()));
         json.put("longest_gap_us", recorder.longestGapNanos() / NANOS_PER_MICRO);
         json.put("errors", new LinkedHashMap<>(recorder.errors()));
-        json.put("not_found", recorder.notFound());
+        json.put("not_found", recorder.notFoundCount());
         json.put("load_cpu_us_per_op", result.perOp(result.ownCpuMicros()));
-        if (plan.audience().watchers() > 0) {
-            json.put("watchers", plan.audience().watchers());
-            json.put("events", result.seen().events());
-            json.put("watches_lost", result.seen().lost());
-            json.put("delivery_us", micros(result.seen().delays()));
+        if (plan.watchSettings().watchers() > 0) {
+            json.put("watchers", plan.watchSettings().watchers());
+            json.put("events", result.watchStats().events());
+            json.put("watches_lost", result.watchStats().lost());
+            json.put("delivery_us", latenciesToJson(result.watchStats().delays()));
         }
         if (!result.processes().isEmpty()) {
             json.put("server_cpu_us_per_op", result.cpuMicrosPerOp());
@@ -199,17 +207,17 @@ public final class LoadReport {
     private List<Map<String, Object>> processes() {
         List<Map<String, Object>> list = new ArrayList<>();
         for (ProcessSample process : result.processes()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("user_us_per_op", result.perOp(process.userMicros()));
-            one.put("system_us_per_op", result.perOp(process.systemMicros()));
-            one.put("resident_mib", process.residentBytes() >> 20);
-            one.put("peak_resident_mib", process.peakResidentBytes() >> 20);
-            list.add(one);
+            Map<String, Object> row = new LinkedHashMap<>();
+            row.put("user_us_per_op", result.perOp(process.userMicros()));
+            row.put("system_us_per_op", result.perOp(process.systemMicros()));
+            row.put("resident_mib", process.residentBytes() >> 20);
+            row.put("peak_resident_mib", process.peakResidentBytes() >> 20);
+            list.add(row);
         }
         return list;
     }
 
-    private static Map<String, Object> micros(Histogram histogram) {
+    private static Map<String, Object> latenciesToJson(Histogram histogram) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("mean", histogram.getMean() / NANOS_PER_MICRO);
         for (double percentile : new double[] {50, 90, 99, 99.9, 99.99}) {
@@ -229,7 +237,7 @@ public final class LoadReport {
      */
     public void writeTo(Path directory) throws IOException {
         Files.createDirectories(directory);
-        Map<String, Object> conditions = Conditions.now();
+        Map<String, Object> conditions = Conditions.captureEnvironment();
         Map<String, Object> whole = new LinkedHashMap<>();
         whole.put("conditions", conditions);
         whole.putAll(toJson());
@@ -249,30 +257,30 @@ public final class LoadReport {
                 log.outputIntervalHistogram(i, i + 1.0, intervals.get(i));
             }
         }
-        Files.writeString(directory.resolve("index.html"), page(conditions));
+        Files.writeString(directory.resolve("index.html"), renderHtml(conditions));
     }
 
-    private String page(Map<String, Object> conditions) {
+    private String renderHtml(Map<String, Object> conditions) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("throughput", String.format(Locale.ROOT, "%,.0f ops/s", result.opsPerSecond()));
-        facts.put("latency", latencies(result.recorder().total()));
+        facts.put("latency", formatLatencies(result.recorder().total()));
         facts.put("errors", result.recorder().errorCount());
         if (!result.processes().isEmpty()) {
             facts.put("server CPU", String.format(Locale.ROOT, "%.1f us/op", result.cpuMicrosPerOp()));
         }
         return new HtmlPage(describe(result.plan()))
-                .facts(facts)
-                .heading("Latency by percentile")
-                .svg(percentiles().toSvg())
-                .heading("Over time")
-                .svg(throughput().toSvg())
-                .svg(overTime().toSvg())
-                .heading("Conditions")
-                .facts(conditions)
+                .addKeyValueTable(facts)
+                .addHeading("Latency by percentile")
+                .addSvg(percentileChart().toSvg())
+                .addHeading("Over time")
+                .addSvg(throughputChart().toSvg())
+                .addSvg(latencyOverTimeChart().toSvg())
+                .addHeading("Conditions")
+                .addKeyValueTable(conditions)
                 .toHtml();
     }
 
-    private Chart percentiles() {
+    private Chart percentileChart() {
         Chart chart = new Chart(
                 "latency by percentile",
                 new Chart.Axis("1 / (1 - percentile): 10 is p90, 100 is p99, 1000 is p99.9", true),
@@ -292,13 +300,13 @@ public final class LoadReport {
             double value = histogram.getValueAtPercentile(100 - 100 / inverse) / NANOS_PER_MICRO;
             points.add(new double[] {inverse, value});
         }
-        chart.line(
+        chart.addLine(
                 name,
                 points.stream().mapToDouble(point -> point[0]).toArray(),
                 points.stream().mapToDouble(point -> point[1]).toArray());
     }
 
-    private Chart throughput() {
+    private Chart throughputChart() {
         List<Histogram> intervals = result.recorder().intervals();
         double[] seconds = new double[intervals.size()];
         double[] counts = new double[intervals.size()];
@@ -307,10 +315,10 @@ public final class LoadReport {
             counts[i] = intervals.get(i).getTotalCount();
         }
         return new Chart("throughput", new Chart.Axis("seconds", false), new Chart.Axis("responses per second", false))
-                .line("successful responses", seconds, counts);
+                .addLine("successful responses", seconds, counts);
     }
 
-    private Chart overTime() {
+    private Chart latencyOverTimeChart() {
         Chart chart =
                 new Chart("latency over time", new Chart.Axis("seconds", false), new Chart.Axis("microseconds", true));
         List<Histogram> intervals = result.recorder().intervals();
@@ -321,7 +329,7 @@ public final class LoadReport {
                 seconds[i] = i + 0.5;
                 values[i] = intervals.get(i).getValueAtPercentile(percentile) / NANOS_PER_MICRO;
             }
-            chart.line(percentile == 100 ? "max" : "p" + Svg.number(percentile), seconds, values);
+            chart.addLine(percentile == 100 ? "max" : "p" + Svg.formatNumber(percentile), seconds, values);
         }
         return chart;
     }

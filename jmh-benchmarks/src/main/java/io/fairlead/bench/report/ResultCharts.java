@@ -23,10 +23,10 @@ public final class ResultCharts {
     public static String draw(Map<String, @Nullable Object> results) {
         String kind = String.valueOf(results.get("kind"));
         return switch (kind) {
-            case "compare" -> bars(CPU, runs(results), List.of("case"), "product", "server_cpu_us_per_op");
-            case "registry" -> bars(CPU, runs(results), List.of("case"), "registry", "server_cpu_us_per_op");
+            case "compare" -> drawBarChart(CPU, runs(results), List.of("case"), "product", "server_cpu_us_per_op");
+            case "registry" -> drawBarChart(CPU, runs(results), List.of("case"), "registry", "server_cpu_us_per_op");
             case "fleet" ->
-                bars(
+                drawBarChart(
                         CPU,
                         runs(results).stream()
                                 .filter(run -> run.containsKey("cpu_us_each"))
@@ -34,34 +34,40 @@ public final class ResultCharts {
                         List.of("requests"),
                         "case",
                         "cpu_us_each");
-            case "many" -> bars(P99, runs(results), List.of("case"), "product", "p99_us");
+            case "many" -> drawBarChart(P99, runs(results), List.of("case"), "product", "p99_us");
             case "embedded" ->
-                bars(CPU, runs(results), List.of("variant", "command_bytes", "depth"), "library", "cpu_us_per_commit");
-            case "failover" -> gaps(results);
+                drawBarChart(
+                        CPU,
+                        runs(results),
+                        List.of("variant", "command_bytes", "depth"),
+                        "library",
+                        "cpu_us_per_commit");
+            case "failover" -> drawFailoverChart(results);
             default -> throw new IllegalArgumentException("no chart for results of kind '" + kind + "'");
         };
     }
 
-    private static String bars(String title, List<Map<?, ?>> runs, List<String> question, String system, String value) {
+    private static String drawBarChart(
+            String title, List<Map<?, ?>> runs, List<String> groupFields, String system, String value) {
         Map<String, Map<String, List<Double>>> groups = new LinkedHashMap<>();
         for (Map<?, ?> run : runs) {
             List<String> name = new ArrayList<>();
-            question.forEach(part -> name.add(text(run, part)));
+            groupFields.forEach(part -> name.add(text(run, part)));
             if (run.get(value) instanceof Number number && Double.isFinite(number.doubleValue())) {
                 groups.computeIfAbsent(String.join(" / ", name), ignored -> new LinkedHashMap<>())
                         .computeIfAbsent(text(run, system), ignored -> new ArrayList<>())
                         .add(number.doubleValue());
             }
         }
-        Bars bars = new Bars(title);
+        BarChart bars = new BarChart(title);
         groups.forEach((name, systems) -> {
-            bars.group(name);
-            systems.forEach((who, values) -> bars.bar(who, median(values)));
+            bars.startGroup(name);
+            systems.forEach((label, values) -> bars.addBar(label, median(values)));
         });
         return bars.toSvg();
     }
 
-    private static String gaps(Map<String, @Nullable Object> results) {
+    private static String drawFailoverChart(Map<String, @Nullable Object> results) {
         double[] gaps = list(results, "gaps_ms").stream()
                 .filter(Number.class::isInstance)
                 .mapToDouble(gap -> ((Number) gap).doubleValue())
@@ -73,7 +79,7 @@ public final class ResultCharts {
                         "Leader killed: time without a write",
                         new Chart.Axis("milliseconds", false),
                         new Chart.Axis("% of failovers (cumulative)", false))
-                .line(String.valueOf(results.get("product")), gaps, share)
+                .addLine(String.valueOf(results.get("product")), gaps, share)
                 .toSvg();
     }
 

@@ -16,12 +16,12 @@ record Scale(double min, double max, double from, double to, boolean logarithmic
     private static final int TICKS = 6;
 
     /** Returns the coordinate of a value. */
-    double at(double value) {
-        double span = part(max) - part(min);
-        return span == 0 ? from : from + (part(Math.max(value, min)) - part(min)) / span * (to - from);
+    double coordinateOf(double value) {
+        double span = applyScale(max) - applyScale(min);
+        return span == 0 ? from : from + (applyScale(Math.max(value, min)) - applyScale(min)) / span * (to - from);
     }
 
-    private double part(double value) {
+    private double applyScale(double value) {
         return logarithmic ? Math.log10(value) : value;
     }
 

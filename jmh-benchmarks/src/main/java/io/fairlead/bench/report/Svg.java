@@ -6,7 +6,7 @@ import java.util.Locale;
 final class Svg {
     private Svg() {}
 
-    static void open(int width, int height, StringBuilder out) {
+    static void startDocument(int width, int height, StringBuilder out) {
         out.append(String.format(
                 Locale.ROOT,
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\""
@@ -18,7 +18,7 @@ final class Svg {
                 height));
     }
 
-    static void text(double x, double y, String anchor, String weight, String text, StringBuilder out) {
+    static void drawText(double x, double y, String anchor, String weight, String text, StringBuilder out) {
         out.append(String.format(
                 Locale.ROOT,
                 "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\" font-weight=\"%s\" fill=\"#222222\">%s</text>%n",
@@ -29,7 +29,7 @@ final class Svg {
                 escape(text)));
     }
 
-    static void rule(double x1, double y1, double x2, double y2, StringBuilder out) {
+    static void drawGridLine(double x1, double y1, double x2, double y2, StringBuilder out) {
         out.append(String.format(
                 Locale.ROOT,
                 "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#dddddd\"/>%n",
@@ -39,7 +39,7 @@ final class Svg {
                 y2));
     }
 
-    static void bar(double x, double y, double width, double height, String colour, StringBuilder out) {
+    static void drawBar(double x, double y, double width, double height, String colour, StringBuilder out) {
         out.append(String.format(
                 Locale.ROOT,
                 "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\"/>%n",
@@ -51,7 +51,7 @@ final class Svg {
     }
 
     /** Formats a number compactly, for example as "45.6 k". */
-    static String number(double value) {
+    static String formatNumber(double value) {
         double size = Math.abs(value);
         if (size >= 1e6) {
             return trim(value / 1e6) + " M";

@@ -134,9 +134,9 @@ public final class TransportCost {
 
         abstract void stop();
 
-        abstract void answered();
+        abstract void onResponse();
 
-        final AppendEntries next() {
+        final AppendEntries nextRequest() {
             return new AppendEntries(1, 2, 1, EntryId.ZERO, 0, 0, System.nanoTime(), entries);
         }
 
@@ -156,7 +156,7 @@ public final class TransportCost {
         @Override
         public final void onMessage(long groupId, RaftMessage message) {
             histogram.recordValue(System.nanoTime() - ((AppendEntriesReply) message).sentAtNanos());
-            answered();
+            onResponse();
         }
 
         @Override
@@ -177,7 +177,7 @@ public final class TransportCost {
         void start(Transport to) {
             transport = to;
             for (int i = 0; i < depth; i++) {
-                to.send(1, next());
+                to.send(1, nextRequest());
             }
         }
 
@@ -187,8 +187,8 @@ public final class TransportCost {
         }
 
         @Override
-        void answered() {
-            transport.send(1, next());
+        void onResponse() {
+            transport.send(1, nextRequest());
         }
     }
 
@@ -208,7 +208,7 @@ public final class TransportCost {
                     () -> {
                         while (!stopped) {
                             free.acquireUninterruptibly();
-                            transport.send(1, next());
+                            transport.send(1, nextRequest());
                         }
                     },
                     "sender");
@@ -222,7 +222,7 @@ public final class TransportCost {
         }
 
         @Override
-        void answered() {
+        void onResponse() {
             free.release();
         }
     }

@@ -2,7 +2,7 @@ package io.fairlead.bench.zookeeper;
 
 import io.fairlead.bench.load.Call;
 import io.fairlead.bench.load.Operation;
-import io.fairlead.bench.load.Template;
+import io.fairlead.bench.load.RequestTemplate;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -33,18 +33,18 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int SEQUENTIAL = 2;
     private static final int ALL_PERMISSIONS = 31;
 
-    private final Template path;
-    private final Template value;
-    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+    private final RequestTemplate path;
+    private final RequestTemplate value;
+    private final ArrayDeque<PendingRequest> pending = new ArrayDeque<>();
     private final CompletableFuture<ZooKeeperConnection> ready = new CompletableFuture<>();
     private @Nullable ChannelHandlerContext context;
     private @Nullable ByteBuf out;
-    private boolean greeted;
+    private boolean connected;
     private boolean closed;
     private int xid;
 
     /** An in-flight request. The call is null for a {@code sync}, whose response is ignored. */
-    private record Pending(
+    private record PendingRequest(
             int type,
             long key,
             Operation operation,
@@ -54,9 +54,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         super(true);
         byte[] key = new byte[keyBytes + 1];
         key[0] = '/';
-        System.arraycopy(Template.keyHole(keyBytes), 0, key, 1, keyBytes);
-        path = new Template(key, keyBytes, 0);
-        value = new Template(Template.valueHole(valueBytes), 1, valueBytes);
+        System.arraycopy(RequestTemplate.keyPlaceholder(keyBytes), 0, key, 1, keyBytes);
+        path = new RequestTemplate(key, keyBytes, 0);
+        value = new RequestTemplate(RequestTemplate.valuePlaceholder(valueBytes), 1, valueBytes);
     }
 
     CompletableFuture<ZooKeeperConnection> ready() {
@@ -69,32 +69,32 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     void start(Operation operation, long key, Call call) {
         switch (operation) {
-            case PUT -> request(SET_DATA, key, operation, call);
-            case CREATE -> request(CREATE, key, operation, call);
-            case SGET -> request(GET_DATA, key, operation, call);
+            case PUT -> writeRequest(SET_DATA, key, operation, call);
+            case CREATE -> writeRequest(CREATE, key, operation, call);
+            case SGET -> writeRequest(GET_DATA, key, operation, call);
             case GET -> {
-                request(SYNC, key, operation, null);
-                request(GET_DATA, key, operation, call);
+                writeRequest(SYNC, key, operation, null);
+                writeRequest(GET_DATA, key, operation, call);
             }
             default -> call.onError("not supported by this client");
         }
     }
 
-    private void request(int type, long key, Operation operation, @Nullable Call call) {
-        ByteBuf target = out();
+    private void writeRequest(int type, long key, Operation operation, @Nullable Call call) {
+        ByteBuf target = outputBuffer();
         int start = target.writerIndex();
         target.writeInt(0).writeInt(++xid).writeInt(type);
-        string(path.fill(key), target);
+        writeLengthPrefixed(path.fill(key), target);
         switch (type) {
             case SET_DATA -> {
-                string(value.fill(key), target);
+                writeLengthPrefixed(value.fill(key), target);
                 target.writeInt(-1);
             }
             case CREATE -> {
-                string(value.fill(key), target);
+                writeLengthPrefixed(value.fill(key), target);
                 target.writeInt(1).writeInt(ALL_PERMISSIONS);
-                string("world".getBytes(StandardCharsets.US_ASCII), target);
-                string("anyone".getBytes(StandardCharsets.US_ASCII), target);
+                writeLengthPrefixed("world".getBytes(StandardCharsets.US_ASCII), target);
+                writeLengthPrefixed("anyone".getBytes(StandardCharsets.US_ASCII), target);
                 target.writeInt(operation == Operation.CREATE ? SEQUENTIAL : 0);
             }
             case GET_DATA -> target.writeBoolean(false);
@@ -103,14 +103,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
             }
         }
         target.setInt(start, target.writerIndex() - start - 4);
-        pending.add(new Pending(type, key, operation, call));
+        pending.add(new PendingRequest(type, key, operation, call));
     }
 
-    private static void string(byte[] bytes, ByteBuf target) {
+    private static void writeLengthPrefixed(byte[] bytes, ByteBuf target) {
         target.writeInt(bytes.length).writeBytes(bytes);
     }
 
-    private ByteBuf out() {
+    private ByteBuf outputBuffer() {
         ByteBuf present = out;
         if (present == null) {
             present = context().alloc().ioBuffer(1 << 16);
@@ -143,16 +143,21 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         // The connect request: protocol version 0, no last zxid, no session ID, an empty password, and not read-only.
-        out().writeInt(45).writeInt(0).writeLong(0).writeInt(TIMEOUT_MILLIS).writeLong(0);
-        string(new byte[16], out());
-        out().writeBoolean(false);
+        outputBuffer()
+                .writeInt(45)
+                .writeInt(0)
+                .writeLong(0)
+                .writeInt(TIMEOUT_MILLIS)
+                .writeLong(0);
+        writeLengthPrefixed(new byte[16], outputBuffer());
+        outputBuffer().writeBoolean(false);
         flush();
         ctx.executor().schedule(this::ping, TIMEOUT_MILLIS / 3, TimeUnit.MILLISECONDS);
     }
 
     private void ping() {
         if (!closed) {
-            out().writeInt(8).writeInt(PING_XID).writeInt(PING);
+            outputBuffer().writeInt(8).writeInt(PING_XID).writeInt(PING);
             flush();
             context().executor().schedule(this::ping, TIMEOUT_MILLIS / 3, TimeUnit.MILLISECONDS);
         }
@@ -160,30 +165,30 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
-        if (!greeted) {
-            greeted = true;
+        if (!connected) {
+            connected = true;
             ready.complete(this);
             return;
         }
-        int answered = frame.readInt();
+        int responseXid = frame.readInt();
         frame.skipBytes(8);
         int error = frame.readInt();
-        if (answered < 0) {
+        if (responseXid < 0) {
             return; // Ignore ping responses and watch events.
         }
-        Pending head = pending.remove();
+        PendingRequest head = pending.remove();
         Call call = head.call;
         if (call == null) {
             return;
         }
         if (error == 0) {
-            call.onAnswer(true);
+            call.onResponse(true);
         } else if (error == NO_NODE && head.type == SET_DATA) {
-            request(CREATE, head.key, head.operation, call);
+            writeRequest(CREATE, head.key, head.operation, call);
         } else if (error == NODE_EXISTS && head.type == CREATE) {
-            request(SET_DATA, head.key, head.operation, call);
+            writeRequest(SET_DATA, head.key, head.operation, call);
         } else if (error == NO_NODE) {
-            call.onAnswer(false);
+            call.onResponse(false);
         } else {
             call.onError("error " + error);
         }

@@ -65,7 +65,7 @@ public final class ZooKeeperSessions implements SessionFactory {
         });
         connection.ready().whenComplete((ready, failure) -> {
             if (failure == null) {
-                opened.complete(new Open(connecting.channel(), connection));
+                opened.complete(new ZooKeeperSession(connecting.channel(), connection));
             } else {
                 opened.completeExceptionally(failure);
             }
@@ -74,9 +74,9 @@ public final class ZooKeeperSessions implements SessionFactory {
     }
 
     /** A session that has been opened. */
-    private record Open(Channel channel, ZooKeeperConnection connection) implements Session {
+    private record ZooKeeperSession(Channel channel, ZooKeeperConnection connection) implements Session {
         @Override
-        public void issue(Operation operation, long key, Call call) {
+        public void sendRequest(Operation operation, long key, Call call) {
             if (connection.isClosed()) {
                 call.onError("connection lost");
             } else {

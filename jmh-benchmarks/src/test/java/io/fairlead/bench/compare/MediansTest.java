@@ -13,33 +13,33 @@ class MediansTest {
     }
 
     @Test
-    void what_ran_on_a_throttled_disk_does_not_count() {
+    void median_excludes_rounds_on_throttled_disk() {
         Medians medians = new Medians(
                 List.of(outcome("a", 1, 100, false), outcome("a", 2, 5, true), outcome("a", 3, 300, false)));
 
-        assertThat(medians.of("a", "put-100", Outcome.OPS)).isEqualTo(200);
+        assertThat(medians.median("a", "put-100", Outcome.OPS)).isEqualTo(200);
         assertThat(medians.rounds("a", "put-100")).isEqualTo(2);
         assertThat(medians.isThrottled("a", "put-100")).isFalse();
     }
 
     @Test
-    void unless_there_is_nothing_else() {
+    void median_uses_throttled_rounds_if_there_are_no_others() {
         Medians medians = new Medians(List.of(outcome("a", 1, 5, true), outcome("a", 2, 7, true)));
 
-        assertThat(medians.of("a", "put-100", Outcome.OPS)).isEqualTo(6);
+        assertThat(medians.median("a", "put-100", Outcome.OPS)).isEqualTo(6);
         assertThat(medians.isThrottled("a", "put-100")).isTrue();
     }
 
     @Test
-    void what_was_not_measured_is_no_number() {
+    void median_of_unmeasured_metric_is_nan() {
         Medians medians = new Medians(List.of(outcome("a", 1, 5, false)));
 
-        assertThat(medians.of("b", "put-100", Outcome.OPS)).isNaN();
-        assertThat(medians.of("a", "put-100", Outcome.CPU)).isNaN();
+        assertThat(medians.median("b", "put-100", Outcome.OPS)).isNaN();
+        assertThat(medians.median("a", "put-100", Outcome.CPU)).isNaN();
     }
 
     @Test
-    void the_table_shows_ratios_to_the_subject() {
+    void table_shows_ratio_between_products() {
         Medians medians = new Medians(List.of(outcome("fairlead", 1, 300, false), outcome("etcd", 1, 100, false)));
 
         List<List<String>> rows =
@@ -50,7 +50,9 @@ class MediansTest {
     }
 
     @Test
-    void an_unknown_case_is_refused_with_those_there_are() {
-        assertThatIllegalArgumentException().isThrownBy(() -> Case.of("put-7")).withMessageContaining("put-100");
+    void unknown_case_is_rejected_with_list_of_valid_cases() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> BenchmarkCase.of("put-7"))
+                .withMessageContaining("put-100");
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class OutcomeTest {
     @Test
-    void an_event_costs_what_the_puts_cost_more_than_without_watchers() {
+    void cost_per_event_subtracts_cost_without_watchers() {
         Outcome unwatched = new Outcome("etcd", "put-one-key", 1, Map.of(Outcome.CPU, 500.0), false);
         Outcome watched = new Outcome(
                 "etcd",
@@ -26,20 +26,22 @@ class OutcomeTest {
     }
 
     @Test
-    void a_turn_in_which_the_machine_changed_its_speed_does_not_count() {
-        Turns turns = new Turns();
-        turns.add(costing(1000), costing(1900));
-        turns.add(costing(1600), costing(1200));
-        turns.add(costing(1500), costing(1700));
+    void watch_cost_uses_median_pair_and_ignores_outliers() {
+        WatchCostEstimator turns = new WatchCostEstimator();
+        turns.add(outcomeWithCpu(1000), outcomeWithCpu(1900));
+        turns.add(outcomeWithCpu(1600), outcomeWithCpu(1200));
+        turns.add(outcomeWithCpu(1500), outcomeWithCpu(1700));
 
-        assertThat(turns.perEvent().value(Outcome.CPU)).isEqualTo(2);
-        assertThat(turns.perRequest().value(Outcome.CPU)).isEqualTo(1700);
-        assertThat(turns.perRequest().value(Turns.UNWATCHED_CPU)).isEqualTo(1500);
+        assertThat(turns.costPerEvent().value(Outcome.CPU)).isEqualTo(2);
+        assertThat(turns.costPerRequest().value(Outcome.CPU)).isEqualTo(1700);
+        assertThat(turns.costPerRequest().value(WatchCostEstimator.UNWATCHED_CPU))
+                .isEqualTo(1500);
     }
 
     @Test
-    void turns_together_leave_out_neither_a_dear_one_nor_its_errors() {
-        Outcome all = Outcome.together(List.of(turn(400, 10, 1, 0), turn(400, 10, 2, 1), turn(200, 60, 9, 2)));
+    void merged_result_includes_cpu_and_errors_of_all_measurements() {
+        Outcome all = Outcome.merge(
+                List.of(measurement(400, 10, 1, 0), measurement(400, 10, 2, 1), measurement(200, 60, 9, 2)));
 
         assertThat(all.value(Outcome.CPU)).isEqualTo(20);
         assertThat(all.value(Outcome.OPS)).isEqualTo(1000 / 3.0);
@@ -47,12 +49,12 @@ class OutcomeTest {
         assertThat(all.value("errors")).isEqualTo(3);
     }
 
-    private static Outcome turn(double ops, double cpu, double p50, double errors) {
+    private static Outcome measurement(double ops, double cpu, double p50, double errors) {
         Map<String, Double> values = Map.of(Outcome.OPS, ops, Outcome.CPU, cpu, Outcome.P50, p50, "errors", errors);
         return new Outcome("etcd", "put-100", 1, values, false);
     }
 
-    private static Outcome costing(double cpu) {
+    private static Outcome outcomeWithCpu(double cpu) {
         return new Outcome("etcd", "watch-100", 1, Map.of(Outcome.CPU, cpu, "events_per_op", 100.0), false);
     }
 }

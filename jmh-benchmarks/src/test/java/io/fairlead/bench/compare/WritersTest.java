@@ -22,8 +22,8 @@ class WritersTest {
     }
 
     @Test
-    void the_gap_lasts_from_success_to_success_and_errors_are_tried_again() throws Exception {
-        writers.add(new ByHand());
+    void failed_write_is_retried_and_extends_gap_between_successes() throws Exception {
+        writers.add(new ManualSession());
         Call first = issued.take();
         writers.reset();
         long before = System.nanoTime();
@@ -31,20 +31,20 @@ class WritersTest {
         Call second = issued.take();
         assertThat(writers.successes()).isZero();
         long gap = System.nanoTime() - before;
-        loop.execute(() -> second.onAnswer(true));
+        loop.execute(() -> second.onResponse(true));
         Call third = issued.take();
 
         assertThat(writers.successes()).isEqualTo(1);
         assertThat(writers.longestGapNanos()).isGreaterThanOrEqualTo(gap);
 
         writers.stop();
-        loop.execute(() -> third.onAnswer(true));
+        loop.execute(() -> third.onResponse(true));
     }
 
     /** A session that passes each call to the test, which completes it. */
-    private final class ByHand implements Session {
+    private final class ManualSession implements Session {
         @Override
-        public void issue(Operation operation, long key, Call call) {
+        public void sendRequest(Operation operation, long key, Call call) {
             loop.execute(() -> {
                 try {
                     issued.put(call);

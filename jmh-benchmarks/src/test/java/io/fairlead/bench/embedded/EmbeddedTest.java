@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedTest {
     /** A group that keeps proposals pending until the test completes them. */
-    private static final class Held implements EmbeddedGroup {
-        final ArrayDeque<Done> waiting = new ArrayDeque<>();
+    private static final class ManualGroup implements EmbeddedGroup {
+        final ArrayDeque<ProposalListener> waiting = new ArrayDeque<>();
         int proposed;
 
         @Override
@@ -35,13 +35,13 @@ class EmbeddedTest {
         public void start(Variant variant, Path directory) {}
 
         @Override
-        public void propose(byte[] command, Done done) {
+        public void propose(byte[] command, ProposalListener done) {
             proposed++;
             waiting.add(done);
         }
 
         @Override
-        public long[] applied() {
+        public long[] appliedCounts() {
             return new long[] {proposed};
         }
 
@@ -50,50 +50,50 @@ class EmbeddedTest {
     }
 
     @Test
-    void a_pump_keeps_its_depth_and_stops_at_the_end() throws InterruptedException {
-        Held group = new Held();
-        Pump pump = new Pump(group, new Depth(4, 10, 20), 16, Runnable::run);
+    void driver_limits_proposals_in_flight_and_stops_after_total() throws InterruptedException {
+        ManualGroup group = new ManualGroup();
+        ProposalDriver driver = new ProposalDriver(group, new LoadLevel(4, 10, 20), 16, Runnable::run);
 
-        pump.start();
+        driver.start();
         assertThat(group.waiting).hasSize(4);
         while (!group.waiting.isEmpty()) {
             assertThat(group.waiting.size()).isLessThanOrEqualTo(4);
-            group.waiting.remove().applied();
+            group.waiting.remove().appliedCounts();
         }
-        pump.await();
+        driver.await();
 
         assertThat(group.proposed).isEqualTo(30);
-        assertThat(pump.completed()).isEqualTo(30);
-        assertThat(pump.sortedLatencies()).hasSize(20).isSorted();
+        assertThat(driver.completedCount()).isEqualTo(30);
+        assertThat(driver.sortedLatencies()).hasSize(20).isSorted();
     }
 
     @Test
-    void a_pump_counts_failures_apart() throws InterruptedException {
-        Held group = new Held();
-        Pump pump = new Pump(group, new Depth(1, 0, 2), 16, Runnable::run);
+    void driver_counts_failures_and_excludes_them_from_latencies() throws InterruptedException {
+        ManualGroup group = new ManualGroup();
+        ProposalDriver driver = new ProposalDriver(group, new LoadLevel(1, 0, 2), 16, Runnable::run);
 
-        pump.start();
-        group.waiting.remove().failed(new IOException("no"));
-        group.waiting.remove().applied();
-        pump.await();
+        driver.start();
+        group.waiting.remove().onFailed(new IOException("no"));
+        group.waiting.remove().appliedCounts();
+        driver.await();
 
-        assertThat(pump.failures()).isEqualTo(1);
-        assertThat(pump.sortedLatencies()).hasSize(1);
-        assertThat(pump.lastFailure()).hasMessage("no");
+        assertThat(driver.failures()).isEqualTo(1);
+        assertThat(driver.sortedLatencies()).hasSize(1);
+        assertThat(driver.lastFailure()).hasMessage("no");
     }
 
     @Test
-    void percentiles_are_by_nearest_rank() {
+    void percentiles_use_nearest_rank() {
         long[] sorted = {10, 20, 30, 40};
 
-        assertThat(Pump.percentile(sorted, 50)).isEqualTo(20);
-        assertThat(Pump.percentile(sorted, 99)).isEqualTo(40);
-        assertThat(Pump.percentile(sorted, 100)).isEqualTo(40);
-        assertThat(Pump.percentile(new long[0], 50)).isZero();
+        assertThat(ProposalDriver.percentile(sorted, 50)).isEqualTo(20);
+        assertThat(ProposalDriver.percentile(sorted, 99)).isEqualTo(40);
+        assertThat(ProposalDriver.percentile(sorted, 100)).isEqualTo(40);
+        assertThat(ProposalDriver.percentile(new long[0], 50)).isZero();
     }
 
     @Test
-    void results_survive_the_way_through_a_line() {
+    void result_line_is_parsed_into_metrics() {
         Map<String, Double> values = EmbeddedResult.parse("depth=64.000 command_bytes=16.000 cpu_us/raft-io-N=1.250");
 
         EmbeddedResult result = new EmbeddedResult("a", Variant.LOG, 1, false, values);
@@ -104,7 +104,7 @@ class EmbeddedTest {
     }
 
     @Test
-    void the_table_prefers_runs_on_a_free_disk() {
+    void table_excludes_runs_on_throttled_disk() {
         EmbeddedTable table = new EmbeddedTable(List.of(result(10, true), result(30, false), result(50, false)));
 
         assertThat(table.median("LOG 16 B depth 1", "a", "p50_us")).isEqualTo(40);
@@ -116,35 +116,37 @@ class EmbeddedTest {
     }
 
     @Test
-    void threads_are_told_apart_by_kind() {
-        assertThat(Resources.kind("raft-io-3-12")).isEqualTo("raft-io-N-N");
+    void numbers_in_thread_names_are_normalized() {
+        assertThat(ResourceUsage.normalizeThreadName("raft-io-3-12")).isEqualTo("raft-io-N-N");
     }
 
     @Test
-    void what_does_not_exist_is_refused(@TempDir Path home) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Depth.parse("64")).withMessageContaining("'64'");
+    void invalid_depth_and_unknown_or_unbuilt_library_are_rejected(@TempDir Path home) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Peers(home).find("paxos"))
+                .isThrownBy(() -> LoadLevel.parse("64"))
+                .withMessageContaining("'64'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new LibraryCatalog(home).find("paxos"))
                 .withMessageContaining("fairlead");
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> new Peers(home).find("jraft"))
+                .isThrownBy(() -> new LibraryCatalog(home).find("jraft"))
                 .withMessageContaining("-Ppeers");
     }
 
     @Test
     @Tag("extended") // The group uses real election and request timeouts, so a long pause can fail proposals.
-    void three_members_of_fairlead_commit_what_is_proposed(@TempDir Path directory) throws Exception {
+    void three_member_group_commits_all_proposals(@TempDir Path directory) throws Exception {
         FairleadGroup group = new FairleadGroup();
         group.start(Variant.MEMORY, directory);
         try {
-            Pump pump = new Pump(group, new Depth(16, 100, 400), 16, Runnable::run);
+            ProposalDriver driver = new ProposalDriver(group, new LoadLevel(16, 100, 400), 16, Runnable::run);
 
-            pump.start();
-            pump.await();
+            driver.start();
+            driver.await();
 
-            assertThat(pump.failures()).isZero();
-            assertThat(pump.sortedLatencies()).hasSize(400);
-            assertThat(group.applied()).contains(500);
+            assertThat(driver.failures()).isZero();
+            assertThat(driver.sortedLatencies()).hasSize(400);
+            assertThat(group.appliedCounts()).contains(500);
         } finally {
             group.stop();
         }

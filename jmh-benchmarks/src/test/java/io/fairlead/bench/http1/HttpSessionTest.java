@@ -15,33 +15,33 @@ import org.junit.jupiter.api.Test;
 class HttpSessionTest {
     private final EmbeddedChannel channel = new EmbeddedChannel(new HttpResponseDecoder());
     private final HttpSession session = new HttpSession(channel, HttpRequests.eureka());
-    private final List<String> ends = new ArrayList<>();
+    private final List<String> results = new ArrayList<>();
 
     @Test
-    void only_what_succeeds_counts_and_one_request_is_under_way() {
+    void requests_are_sent_one_at_a_time_and_errors_are_reported() {
         for (int key = 0; key < 3; key++) {
-            session.issue(Operation.RENEW, key, new Call() {
+            session.sendRequest(Operation.RENEW, key, new Call() {
                 @Override
-                public void onAnswer(boolean found) {
-                    ends.add("answered");
+                public void onResponse(boolean found) {
+                    results.add("answered");
                 }
 
                 @Override
                 public void onError(String error) {
-                    ends.add(error);
+                    results.add(error);
                 }
             });
         }
         assertThat(channel.outboundMessages()).hasSize(1);
 
-        answer("200 OK");
-        answer("404 Not Found");
+        receiveResponse("200 OK");
+        receiveResponse("404 Not Found");
         channel.finishAndReleaseAll();
 
-        assertThat(ends).containsExactly("answered", "HTTP 404", "connection lost");
+        assertThat(results).containsExactly("answered", "HTTP 404", "connection lost");
     }
 
-    private void answer(String status) {
+    private void receiveResponse(String status) {
         channel.writeInbound(Unpooled.copiedBuffer(
                 "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n", StandardCharsets.US_ASCII));
     }

@@ -22,48 +22,48 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GrpcConnectionTest {
-    private static final Workload WORKLOAD = new Workload(Mix.only(Operation.PUT), 4, 3, 100, false, 1);
+    private static final Workload WORKLOAD = new Workload(Mix.ofSingleOperation(Operation.PUT), 4, 3, 100, false, 1);
 
     private final GrpcConnection connection = new GrpcConnection("127.0.0.1:2379", "");
     private final EmbeddedChannel channel = new EmbeddedChannel(connection);
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
-    private final List<String> ended = new ArrayList<>();
+    private final List<String> results = new ArrayList<>();
 
     /** A frame as the server sees it. */
     private record Frame(int type, int flags, int stream, ByteBuf payload) {}
 
-    private final class Waiting extends Call {
+    private final class RecordingCall extends Call {
         private final String name;
 
-        Waiting(String name) {
+        RecordingCall(String name) {
             this.name = name;
         }
 
         @Override
-        public void onAnswer(boolean found) {
-            ended.add(name + " " + found);
+        public void onResponse(boolean found) {
+            results.add(name + " " + found);
         }
 
         @Override
         public void onEvent(long writtenNanos) {
-            ended.add(name + " sees " + writtenNanos);
+            results.add(name + " sees " + writtenNanos);
         }
 
         @Override
         public void onError(String error) {
-            ended.add(name + " " + error);
+            results.add(name + " " + error);
         }
     }
 
     @BeforeEach
-    void greet() {
-        sent();
+    void completeHandshake() {
+        readSentBytes();
         receive(Frames.SETTINGS, 0, 0, Unpooled.EMPTY_BUFFER);
-        sent();
+        readSentBytes();
     }
 
-    private ByteBuf sent() {
+    private ByteBuf readSentBytes() {
         ByteBuf all = Unpooled.buffer();
         for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
             all.writeBytes(part);
@@ -95,7 +95,7 @@ class GrpcConnectionTest {
 
     private static ByteBuf frame(int type, int flags, int stream, ByteBuf payload) {
         ByteBuf frame = Unpooled.buffer();
-        Frames.header(payload.readableBytes(), type, flags, stream, frame);
+        Frames.writeHeader(payload.readableBytes(), type, flags, stream, frame);
         return frame.writeBytes(payload);
     }
 
@@ -110,10 +110,10 @@ class GrpcConnectionTest {
     }
 
     private void start(Operation operation, long key, String name) {
-        connection.start(operation, EtcdRequests.template(operation, WORKLOAD).fill(key), new Waiting(name));
+        connection.start(operation, EtcdRequests.template(operation, WORKLOAD).fill(key), new RecordingCall(name));
     }
 
-    private ByteBuf answer(int stream, byte... message) throws Http2Exception {
+    private ByteBuf encodeResponse(int stream, byte... message) throws Http2Exception {
         ByteBuf data = Unpooled.buffer().writeByte(0).writeInt(message.length).writeBytes(message);
         return Unpooled.wrappedBuffer(
                 frame(
@@ -130,13 +130,13 @@ class GrpcConnectionTest {
     }
 
     @Test
-    void a_request_is_what_a_general_decoder_expects() throws Http2Exception {
+    void request_headers_are_readable_by_standard_hpack_decoder() throws Http2Exception {
         start(Operation.PUT, 7, "a");
         start(Operation.GET, 8, "b");
         start(Operation.PUT, 9, "c");
         connection.flush();
 
-        List<Frame> frames = frames(sent());
+        List<Frame> frames = frames(readSentBytes());
 
         assertThat(frames).extracting(Frame::type).containsExactly(1, 0, 1, 0, 1, 0);
         assertThat(frames).extracting(Frame::stream).containsExactly(1, 1, 3, 3, 5, 5);
@@ -154,12 +154,12 @@ class GrpcConnectionTest {
     }
 
     @Test
-    void the_messages_are_those_of_etcd() {
+    void request_messages_use_etcd_wire_format() {
         start(Operation.PUT, 7, "a");
         start(Operation.SGET, 8, "b");
         connection.flush();
 
-        List<Frame> frames = frames(sent());
+        List<Frame> frames = frames(readSentBytes());
 
         String put = frames.get(1).payload.toString(US_ASCII);
         assertThat(put).startsWith("\0\0\0\0\013\n\4k007\22\3");
@@ -167,32 +167,32 @@ class GrpcConnectionTest {
     }
 
     @Test
-    void an_answer_ends_its_call() throws Http2Exception {
+    void response_completes_matching_call() throws Http2Exception {
         start(Operation.PUT, 1, "put");
         start(Operation.GET, 2, "empty");
         start(Operation.GET, 3, "found");
 
-        channel.writeInbound(answer(5, (byte) 0x0a, (byte) 1, (byte) 0, (byte) 0x12, (byte) 0));
-        channel.writeInbound(answer(3, (byte) 0x0a, (byte) 1, (byte) 0));
-        channel.writeInbound(answer(1, (byte) 0x0a, (byte) 1, (byte) 0));
+        channel.writeInbound(encodeResponse(5, (byte) 0x0a, (byte) 1, (byte) 0, (byte) 0x12, (byte) 0));
+        channel.writeInbound(encodeResponse(3, (byte) 0x0a, (byte) 1, (byte) 0));
+        channel.writeInbound(encodeResponse(1, (byte) 0x0a, (byte) 1, (byte) 0));
 
-        assertThat(ended).containsExactly("found true", "empty false", "put true");
+        assertThat(results).containsExactly("found true", "empty false", "put true");
     }
 
     @Test
-    void an_answer_may_come_in_any_pieces() throws Http2Exception {
+    void fragmented_response_is_reassembled() throws Http2Exception {
         start(Operation.PUT, 1, "put");
-        ByteBuf answer = answer(1, (byte) 0x0a, (byte) 0);
+        ByteBuf response = encodeResponse(1, (byte) 0x0a, (byte) 0);
 
-        while (answer.isReadable()) {
-            channel.writeInbound(answer.readRetainedSlice(1).copy());
+        while (response.isReadable()) {
+            channel.writeInbound(response.readRetainedSlice(1).copy());
         }
 
-        assertThat(ended).containsExactly("put true");
+        assertThat(results).containsExactly("put true");
     }
 
     @Test
-    void an_error_has_the_servers_words() throws Http2Exception {
+    void error_includes_server_message() throws Http2Exception {
         start(Operation.PUT, 1, "put");
 
         receive(
@@ -201,94 +201,100 @@ class GrpcConnectionTest {
                 1,
                 headers(":status", "200", "grpc-status", "14", "grpc-message", "etcdserver: no leader"));
 
-        assertThat(ended).containsExactly("put UNAVAILABLE etcdserver: no leader");
+        assertThat(results).containsExactly("put UNAVAILABLE etcdserver: no leader");
     }
 
     @Test
-    void a_lost_connection_ends_every_call() {
+    void lost_connection_fails_all_calls() {
         start(Operation.PUT, 1, "a");
         start(Operation.PUT, 1, "b");
 
         channel.close().syncUninterruptibly();
 
-        assertThat(ended).containsExactlyInAnyOrder("a connection lost", "b connection lost");
-        assertThat(connection.hasRoom()).isFalse();
+        assertThat(results).containsExactlyInAnyOrder("a connection lost", "b connection lost");
+        assertThat(connection.hasCapacity()).isFalse();
     }
 
     @Test
-    void pings_are_answered_with_their_content() {
+    void ping_is_acknowledged_with_same_payload() {
         receive(Frames.PING, 0, 0, Unpooled.buffer().writeLong(42));
 
-        Frame ping = frames(sent()).get(0);
+        Frame ping = frames(readSentBytes()).get(0);
 
         assertThat(ping.flags).isEqualTo(Frames.ACK);
         assertThat(ping.payload.getLong(ping.payload.readerIndex())).isEqualTo(42);
     }
 
     @Test
-    void calls_that_take_too_long_end() {
+    void timed_out_call_fails_and_resets_stream() {
         start(Operation.PUT, 1, "slow");
 
-        connection.expire(1);
+        connection.expireCalls(1);
 
-        assertThat(ended).containsExactly("slow timeout");
-        assertThat(frames(sent())).last().extracting(Frame::type).isEqualTo(Frames.RST_STREAM);
+        assertThat(results).containsExactly("slow timeout");
+        assertThat(frames(readSentBytes())).last().extracting(Frame::type).isEqualTo(Frames.RST_STREAM);
     }
 
     @Test
-    void no_more_calls_start_than_the_server_allows() {
+    void server_limit_on_concurrent_streams_is_respected() {
         receive(Frames.SETTINGS, 0, 0, Unpooled.buffer().writeShort(3).writeInt(1));
-        assertThat(connection.hasRoom()).isTrue();
+        assertThat(connection.hasCapacity()).isTrue();
 
         start(Operation.PUT, 1, "a");
 
-        assertThat(connection.hasRoom()).isFalse();
+        assertThat(connection.hasCapacity()).isFalse();
     }
 
     @Test
-    void a_client_renews_on_one_stream() {
-        Waiting client = new Waiting("client");
+    void lease_renewals_of_one_client_share_stream() {
+        RecordingCall client = new RecordingCall("client");
         byte[] renewal = EtcdRequests.template(Operation.RENEW, WORKLOAD).fill(7);
         connection.start(Operation.RENEW, renewal, client);
-        receive(Frames.DATA, 0, 1, message(new ProtoWriter().number(2, 7).number(3, 60)));
+        receive(Frames.DATA, 0, 1, message(new ProtoWriter().writeNumber(2, 7).writeNumber(3, 60)));
         connection.start(Operation.RENEW, renewal, client);
-        receive(Frames.DATA, 0, 1, message(new ProtoWriter().number(2, 7)));
+        receive(Frames.DATA, 0, 1, message(new ProtoWriter().writeNumber(2, 7)));
         connection.flush();
 
-        assertThat(frames(sent()))
+        assertThat(frames(readSentBytes()))
                 .extracting(Frame::type, Frame::flags, Frame::stream)
                 .containsExactly(
                         tuple(Frames.HEADERS, Frames.END_HEADERS, 1),
                         tuple(Frames.DATA, 0, 1),
                         tuple(Frames.DATA, 0, 1));
-        assertThat(ended).containsExactly("client true", "client the lease has expired");
+        assertThat(results).containsExactly("client true", "client the lease has expired");
     }
 
     @Test
     void watches_share_a_stream_and_get_their_own_events() {
         start(Operation.WATCH, 1, "a");
         start(Operation.WATCH, 2, "b");
-        ProtoWriter pair =
-                new ProtoWriter().bytes(1, new byte[4]).number(3, 9).bytes(5, new byte[] {0, 0, 0, 0, 0, 0, 1, 0, 'x'});
-        ProtoWriter written = new ProtoWriter().message(2, pair);
-        ProtoWriter deleted = new ProtoWriter().number(1, 1).message(2, new ProtoWriter().bytes(1, new byte[4]));
+        ProtoWriter pair = new ProtoWriter()
+                .writeBytes(1, new byte[4])
+                .writeNumber(3, 9)
+                .writeBytes(5, new byte[] {0, 0, 0, 0, 0, 0, 1, 0, 'x'});
+        ProtoWriter written = new ProtoWriter().writeMessage(2, pair);
+        ProtoWriter deleted =
+                new ProtoWriter().writeNumber(1, 1).writeMessage(2, new ProtoWriter().writeBytes(1, new byte[4]));
         ByteBuf all = Unpooled.wrappedBuffer(
-                message(new ProtoWriter().number(3, 1)),
-                message(new ProtoWriter().number(2, 1).number(3, 1)),
-                message(new ProtoWriter().number(2, 1).message(11, written).message(11, deleted)));
+                message(new ProtoWriter().writeNumber(3, 1)),
+                message(new ProtoWriter().writeNumber(2, 1).writeNumber(3, 1)),
+                message(new ProtoWriter()
+                        .writeNumber(2, 1)
+                        .writeMessage(11, written)
+                        .writeMessage(11, deleted)));
 
         while (all.isReadable()) { // A frame boundary can fall anywhere in a message.
             receive(Frames.DATA, 0, 1, all.readRetainedSlice(Math.min(7, all.readableBytes())));
         }
         channel.close().syncUninterruptibly();
 
-        assertThat(ended)
+        assertThat(results)
                 .startsWith("a true", "b true", "b sees 256", "b sees 0")
                 .contains("a connection lost", "b connection lost");
     }
 
     @Test
-    void a_lease_that_exists_is_as_good_as_granted() throws Http2Exception {
+    void granting_existing_lease_counts_as_success() throws Http2Exception {
         start(Operation.GRANT, 1, "lease");
 
         receive(
@@ -297,18 +303,18 @@ class GrpcConnectionTest {
                 1,
                 headers(":status", "200", "grpc-status", "9", "grpc-message", "etcdserver: lease already exists"));
 
-        assertThat(ended).containsExactly("lease true");
+        assertThat(results).containsExactly("lease true");
     }
 
     @Test
-    void many_calls_find_their_streams() throws Http2Exception {
+    void out_of_order_responses_match_their_calls() throws Http2Exception {
         for (int i = 0; i < 1000; i++) {
             start(Operation.PUT, 1, "c" + i);
         }
         for (int i = 999; i >= 0; i--) {
-            channel.writeInbound(answer(2 * i + 1, (byte) 0x0a, (byte) 0));
+            channel.writeInbound(encodeResponse(2 * i + 1, (byte) 0x0a, (byte) 0));
         }
 
-        assertThat(ended).hasSize(1000).startsWith("c999 true").endsWith("c0 true");
+        assertThat(results).hasSize(1000).startsWith("c999 true").endsWith("c0 true");
     }
 }

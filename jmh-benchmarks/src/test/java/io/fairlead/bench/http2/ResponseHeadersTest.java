@@ -14,7 +14,7 @@ class ResponseHeadersTest {
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final ResponseHeaders headers = new ResponseHeaders();
 
-    private ResponseHeaders.Facts read(String... namesAndValues) throws Http2Exception {
+    private ResponseHeaders.Status read(String... namesAndValues) throws Http2Exception {
         DefaultHttp2Headers all = new DefaultHttp2Headers(false);
         for (int i = 0; i < namesAndValues.length; i += 2) {
             all.add(namesAndValues[i], namesAndValues[i + 1]);
@@ -25,7 +25,7 @@ class ResponseHeadersTest {
     }
 
     @Test
-    void blocks_that_repeat_are_decoded_a_few_times_only() throws Http2Exception {
+    void repeated_header_blocks_are_cached() throws Http2Exception {
         for (int i = 0; i < 100; i++) {
             assertThat(read(":status", "200", "content-type", "application/grpc")
                             .httpStatus())
@@ -37,15 +37,15 @@ class ResponseHeadersTest {
     }
 
     @Test
-    void what_is_remembered_is_forgotten_when_the_table_changes() throws Http2Exception {
+    void header_cache_is_invalidated_when_hpack_table_changes() throws Http2Exception {
         Random random = new Random(1);
         for (int i = 0; i < 2000; i++) {
             int status = random.nextInt(17);
             String message = random.nextInt(3) == 0 ? "m" + random.nextInt(200) : "";
 
-            ResponseHeaders.Facts facts = read("grpc-status", Integer.toString(status), "grpc-message", message);
+            ResponseHeaders.Status facts = read("grpc-status", Integer.toString(status), "grpc-message", message);
 
-            assertThat(facts).isEqualTo(new ResponseHeaders.Facts(ResponseHeaders.ABSENT, status, message));
+            assertThat(facts).isEqualTo(new ResponseHeaders.Status(ResponseHeaders.ABSENT, status, message));
         }
     }
 }

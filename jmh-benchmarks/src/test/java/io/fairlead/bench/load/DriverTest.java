@@ -18,34 +18,35 @@ class DriverTest {
     private final FakeServer server = new FakeServer(timer, MS);
 
     private static Workload.Source source() {
-        return new Workload(Mix.only(Operation.PUT), 16, 8, 100, false, 1).source(0, 1);
+        return new Workload(Mix.ofSingleOperation(Operation.PUT), 16, 8, 100, false, 1).source(0, 1);
     }
 
     @Nested
     class OpenLoops {
         private OpenLoop loop(double rate, int maxInFlight) {
-            return new OpenLoop(control, timer, source(), List.of(server), new Arrivals(rate, false, 1), maxInFlight);
+            return new OpenLoop(
+                    control, timer, source(), List.of(server), new ArrivalSchedule(rate, false, 1), maxInFlight);
         }
 
         @Test
-        void send_at_the_rate_whatever_the_server_does() {
+        void open_loop_keeps_rate_during_server_stall() {
             OpenLoop loop = loop(1000, 1000);
             server.stall(100 * MS, 600 * MS);
 
-            loop.begin();
+            loop.start();
             timer.runUntil(SECOND - 1);
 
             assertThat(server.issued).isEqualTo(1000);
-            assertThat(server.mostUnderWay).isBetween(490, 510);
+            assertThat(server.peakInFlight).isBetween(490, 510);
         }
 
         @Test
-        void count_latency_from_when_a_request_was_due() {
+        void open_loop_measures_latency_from_scheduled_time() {
             OpenLoop loop = loop(1000, 10);
-            control.measureFrom(0);
+            control.startMeasuring(0);
             server.stall(0, 500 * MS);
 
-            loop.begin();
+            loop.start();
             timer.runUntil(2 * SECOND);
             control.stop();
             timer.runUntil(3 * SECOND);
@@ -56,19 +57,19 @@ class DriverTest {
             // ms on average.
             assertThat(latencies.getMaxValue()).isCloseTo(500 * MS, withPercentage(1));
             assertThat(countAbove(latencies, 100 * MS)).isGreaterThan(390);
-            assertThat(recorder.lateness().getMaxValue()).isGreaterThan(450 * MS);
-            assertThat(loop.drained()).isCompleted();
+            assertThat(recorder.sendDelays().getMaxValue()).isGreaterThan(450 * MS);
+            assertThat(loop.whenDrained()).isCompleted();
         }
 
         @Test
-        void never_have_more_under_way_than_allowed() {
+        void open_loop_respects_in_flight_limit() {
             OpenLoop loop = loop(1000, 10);
             server.stall(0, 500 * MS);
 
-            loop.begin();
+            loop.start();
             timer.runUntil(2 * SECOND);
 
-            assertThat(server.mostUnderWay).isEqualTo(10);
+            assertThat(server.peakInFlight).isEqualTo(10);
         }
 
         private long countAbove(Histogram histogram, long nanos) {
@@ -83,45 +84,45 @@ class DriverTest {
         }
 
         @Test
-        void keep_one_request_per_client_under_way() {
+        void closed_loop_keeps_one_request_in_flight_per_client() {
             ClosedLoop loop = loop(7);
 
-            loop.begin();
+            loop.start();
             timer.runUntil(100 * MS);
 
-            assertThat(server.mostUnderWay).isEqualTo(7);
-            assertThat(loop.answered()).isEqualTo(7 * 100);
+            assertThat(server.peakInFlight).isEqualTo(7);
+            assertThat(loop.completedCount()).isEqualTo(7 * 100);
         }
 
         @Test
-        void record_only_what_was_sent_while_measuring() {
+        void closed_loop_records_only_requests_sent_during_measurement() {
             ClosedLoop loop = loop(1);
 
-            loop.begin();
+            loop.start();
             timer.runUntil(10 * MS);
-            control.measureFrom(timer.nanoTime());
+            control.startMeasuring(timer.nanoTime());
             timer.runUntil(30 * MS);
             control.stop();
             timer.runUntil(40 * MS);
             Recorder recorder = loop.finish(40 * MS);
 
             assertThat(recorder.histogram(Operation.PUT).getTotalCount()).isEqualTo(21);
-            assertThat(loop.measured()).isEqualTo(20);
-            assertThat(loop.drained()).isCompleted();
+            assertThat(loop.measuredCount()).isEqualTo(20);
+            assertThat(loop.whenDrained()).isCompleted();
         }
 
         @Test
-        void count_errors_and_wait_before_they_try_again() {
+        void closed_loop_counts_errors_and_backs_off() {
             ClosedLoop loop = loop(1);
             server.failing = true;
-            control.measureFrom(0);
+            control.startMeasuring(0);
 
-            loop.begin();
+            loop.start();
             timer.runUntil(SECOND);
 
             assertThat(server.issued).isEqualTo(1 + (int) (SECOND / ClosedLoop.BACK_OFF_NANOS));
             assertThat(loop.finish(SECOND).errors()).containsOnlyKeys("put: refused");
-            assertThat(loop.measured()).isZero();
+            assertThat(loop.measuredCount()).isZero();
         }
     }
 }

@@ -10,8 +10,8 @@ final class FakeServer implements Session {
     private long stallFrom = Long.MAX_VALUE;
     private long stallTo = Long.MAX_VALUE;
     boolean failing;
-    int underWay;
-    int mostUnderWay;
+    int inFlight;
+    int peakInFlight;
     int issued;
 
     FakeServer(VirtualTimer timer, long serviceNanos) {
@@ -25,23 +25,23 @@ final class FakeServer implements Session {
     }
 
     @Override
-    public void issue(Operation operation, long key, Call call) {
+    public void sendRequest(Operation operation, long key, Call call) {
         issued++;
         if (failing) {
             refused.add(call);
             timer.schedule(() -> refused.remove().onError("refused"), 0);
             return;
         }
-        underWay++;
-        mostUnderWay = Math.max(mostUnderWay, underWay);
+        inFlight++;
+        peakInFlight = Math.max(peakInFlight, inFlight);
         long end = timer.nanoTime() + serviceNanos;
         if (end > stallFrom && timer.nanoTime() < stallTo) {
             end = Math.max(end, stallTo);
         }
         timer.schedule(
                 () -> {
-                    underWay--;
-                    call.onAnswer(true);
+                    inFlight--;
+                    call.onResponse(true);
                 },
                 end - timer.nanoTime());
     }

@@ -20,10 +20,10 @@ class LoadRunTest {
     }
 
     @Test
-    void a_run_whose_requests_all_fail_ends_and_says_why() throws Exception {
-        Workload renewals = new Workload(Mix.only(Operation.RENEW), 8, 8, 1000, true, 1);
+    void run_aborts_and_reports_errors_when_all_requests_fail() throws Exception {
+        Workload renewals = new Workload(Mix.ofSingleOperation(Operation.RENEW), 8, 8, 1000, true, 1);
         LoadPlan plan = new LoadPlan(renewals, 1, 10, 0, false, 10, 1, 0, 100, Duration.ZERO, List.of(), false);
-        SessionFactory refusing = (any, number) -> CompletableFuture.completedFuture(new Refusing());
+        SessionFactory refusing = (any, number) -> CompletableFuture.completedFuture(new FailingSession());
 
         LoadResult result = new LoadRun(loop, any -> refusing).run(plan);
 
@@ -31,9 +31,9 @@ class LoadRunTest {
         assertThat(result.recorder().errors()).containsOnlyKeys("renew: no such lease");
     }
 
-    private final class Refusing implements Session {
+    private final class FailingSession implements Session {
         @Override
-        public void issue(Operation operation, long key, Call call) {
+        public void sendRequest(Operation operation, long key, Call call) {
             loop.execute(() -> call.onError("no such lease"));
         }
 

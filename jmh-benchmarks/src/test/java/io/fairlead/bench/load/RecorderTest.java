@@ -13,10 +13,10 @@ class RecorderTest {
     private final Recorder recorder = new Recorder();
 
     @Test
-    void percentiles_are_those_of_the_latencies() {
+    void percentiles_match_recorded_latencies() {
         recorder.start(0);
         for (int i = 1; i <= 1000; i++) {
-            recorder.success(Operation.GET, 0, 0, i * MS, true);
+            recorder.recordSuccess(Operation.GET, 0, 0, i * MS, true);
         }
 
         Histogram total = recorder.total();
@@ -28,20 +28,20 @@ class RecorderTest {
     }
 
     @Test
-    void answers_are_counted_in_the_second_in_which_they_came() {
+    void responses_are_grouped_by_second_of_arrival() {
         recorder.start(5000 * MS);
-        recorder.success(Operation.PUT, 5000 * MS, 5000 * MS, 5999 * MS, true);
-        recorder.success(Operation.PUT, 5000 * MS, 5000 * MS, 8000 * MS, true);
+        recorder.recordSuccess(Operation.PUT, 5000 * MS, 5000 * MS, 5999 * MS, true);
+        recorder.recordSuccess(Operation.PUT, 5000 * MS, 5000 * MS, 8000 * MS, true);
 
         assertThat(recorder.intervals()).extracting(Histogram::getTotalCount).containsExactly(1L, 0L, 0L, 1L);
     }
 
     @Test
-    void the_longest_gap_is_the_longest_time_without_a_success() {
+    void longest_gap_is_the_longest_time_without_a_success() {
         recorder.start(0);
-        recorder.success(Operation.PUT, 0, 0, 10 * MS, true);
-        recorder.success(Operation.PUT, 0, 0, 200 * MS, true);
-        recorder.success(Operation.PUT, 0, 0, 210 * MS, true);
+        recorder.recordSuccess(Operation.PUT, 0, 0, 10 * MS, true);
+        recorder.recordSuccess(Operation.PUT, 0, 0, 200 * MS, true);
+        recorder.recordSuccess(Operation.PUT, 0, 0, 210 * MS, true);
 
         assertThat(recorder.longestGapNanos()).isEqualTo(190 * MS);
         recorder.end(1000 * MS);
@@ -49,18 +49,18 @@ class RecorderTest {
     }
 
     @Test
-    void what_several_drivers_saw_adds_up() {
+    void merging_recorders_adds_latencies_and_errors() {
         Recorder other = new Recorder();
-        recorder.success(Operation.PUT, 0, 0, MS, true);
-        recorder.error("put: late");
-        other.success(Operation.PUT, 0, 0, 1500 * MS, false);
-        other.error("put: late");
+        recorder.recordSuccess(Operation.PUT, 0, 0, MS, true);
+        recorder.recordError("put: late");
+        other.recordSuccess(Operation.PUT, 0, 0, 1500 * MS, false);
+        other.recordError("put: late");
 
         recorder.add(other);
 
         assertThat(recorder.total().getTotalCount()).isEqualTo(2);
         assertThat(recorder.errors()).containsEntry("put: late", 2L);
-        assertThat(recorder.notFound()).isEqualTo(1);
+        assertThat(recorder.notFoundCount()).isEqualTo(1);
         assertThat(recorder.intervals()).hasSize(2);
     }
 }

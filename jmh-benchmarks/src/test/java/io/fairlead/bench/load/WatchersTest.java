@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class WatchersTest {
-    private static final Workload KEYS = new Workload(Mix.only(Operation.WATCH), 8, 8, 1000, true, 1);
+    private static final Workload KEYS = new Workload(Mix.ofSingleOperation(Operation.WATCH), 8, 8, 1000, true, 1);
 
     private final EventLoop loop = new DefaultEventLoop();
     private final List<Long> keys = new ArrayList<>();
@@ -28,67 +28,71 @@ class WatchersTest {
 
     private Watchers open(int count, int connections) throws Exception {
         return Watchers.open(
-                loop, (any, number) -> CompletableFuture.completedFuture(new Watched()), KEYS, count, connections);
+                loop,
+                (any, number) -> CompletableFuture.completedFuture(new FakeWatchSession()),
+                KEYS,
+                count,
+                connections);
     }
 
     @Test
-    void every_watch_stands_when_they_are_open() throws Exception {
+    void open_waits_until_all_watches_are_created() throws Exception {
         try (Watchers watchers = open(100, 3)) {
             assertThat(keys).hasSize(100).doesNotHaveDuplicates();
-            assertThat(watchers.seen().events()).isZero();
+            assertThat(watchers.stats().events()).isZero();
         }
     }
 
     @Test
-    void events_count_from_the_last_reset_and_tell_how_long_they_took() throws Exception {
+    void event_count_and_delays_start_at_last_reset() throws Exception {
         try (Watchers watchers = open(2, 1)) {
-            event(watches.get(0), System.nanoTime());
+            deliverEvent(watches.get(0), System.nanoTime());
             watchers.reset();
             long written = System.nanoTime();
-            event(watches.get(0), written);
-            event(watches.get(1), 0);
-            long most = System.nanoTime() - written;
+            deliverEvent(watches.get(0), written);
+            deliverEvent(watches.get(1), 0);
+            long elapsed = System.nanoTime() - written;
 
-            Watchers.Seen seen = watchers.seen();
+            Watchers.WatchStats stats = watchers.stats();
 
-            assertThat(seen.events()).isEqualTo(2);
-            assertThat(seen.delays().getTotalCount()).isEqualTo(1);
-            assertThat(seen.delays().getMinValue()).isLessThanOrEqualTo(most);
-            assertThat(seen.lastNanos() - seen.firstNanos()).isBetween(0L, most);
+            assertThat(stats.events()).isEqualTo(2);
+            assertThat(stats.delays().getTotalCount()).isEqualTo(1);
+            assertThat(stats.delays().getMinValue()).isLessThanOrEqualTo(elapsed);
+            assertThat(stats.lastNanos() - stats.firstNanos()).isBetween(0L, elapsed);
         }
     }
 
     @Test
-    void watches_that_end_are_lost() throws Exception {
+    void failed_watch_is_counted_as_lost() throws Exception {
         try (Watchers watchers = open(2, 1)) {
             loop.submit(() -> watches.get(0).onError("connection lost")).sync();
 
-            assertThat(watchers.seen().lost()).isEqualTo(1);
+            assertThat(watchers.stats().lost()).isEqualTo(1);
         }
     }
 
     @Test
-    void a_watch_that_is_refused_is_told() {
+    void rejected_watch_makes_open_fail() {
         refusing = true;
 
         assertThatThrownBy(() -> open(2, 1)).isInstanceOf(IOException.class).hasMessageContaining("too many");
     }
 
-    private void event(Call watch, long writtenNanos) throws InterruptedException {
+    private void deliverEvent(Call watch, long writtenNanos) throws InterruptedException {
         loop.submit(() -> watch.onEvent(writtenNanos)).sync();
     }
 
     /** A session that either accepts or rejects all watch requests. */
-    private final class Watched implements Session {
+    private final class FakeWatchSession implements Session {
         @Override
-        public void issue(Operation operation, long key, Call call) {
+        public void sendRequest(Operation operation, long key, Call call) {
             keys.add(key);
             watches.add(call);
             loop.execute(() -> {
                 if (refusing) {
                     call.onError("too many watches");
                 } else {
-                    call.onAnswer(true);
+                    call.onResponse(true);
                 }
             });
         }

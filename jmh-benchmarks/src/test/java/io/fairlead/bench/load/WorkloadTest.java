@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 
 class WorkloadTest {
     @Test
-    void a_mix_draws_by_weight() {
+    void operations_are_picked_according_to_weights() {
         Mix mix = Mix.parse("put=1,get=3");
         SplittableRandom random = new SplittableRandom(1);
         int puts = 0;
 
         for (int i = 0; i < 40_000; i++) {
-            puts += mix.draw(random) == Operation.PUT ? 1 : 0;
+            puts += mix.pickOperation(random) == Operation.PUT ? 1 : 0;
         }
 
         assertThat(puts).isCloseTo(10_000, withPercentage(5));
@@ -25,7 +25,7 @@ class WorkloadTest {
     }
 
     @Test
-    void a_mix_that_makes_no_sense_is_refused() {
+    void invalid_operation_mix_is_rejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Mix.parse("put"))
                 .withMessageContaining("operation=weight");
@@ -42,7 +42,7 @@ class WorkloadTest {
 
     @Test
     void drivers_share_sequential_keys_without_overlap() {
-        Workload workload = new Workload(Mix.only(Operation.PUT), 8, 1, 5, true, 1);
+        Workload workload = new Workload(Mix.ofSingleOperation(Operation.PUT), 8, 1, 5, true, 1);
         Workload.Source first = workload.source(0, 2);
         Workload.Source second = workload.source(1, 2);
 
@@ -53,20 +53,20 @@ class WorkloadTest {
     }
 
     @Test
-    void keys_must_fit() {
+    void key_size_too_small_for_key_space_is_rejected() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Workload(Mix.only(Operation.PUT), 4, 1, 10_000, true, 1))
+                .isThrownBy(() -> new Workload(Mix.ofSingleOperation(Operation.PUT), 4, 1, 10_000, true, 1))
                 .withMessage("key-size is 4, 10000 keys need at least 5");
     }
 
     @Test
-    void keys_may_begin_anywhere() {
-        Workload workload = new Workload(Mix.only(Operation.PUT), 8, 1, 5, true, 1).keys(100, 2);
+    void key_range_can_start_at_non_zero_key() {
+        Workload workload = new Workload(Mix.ofSingleOperation(Operation.PUT), 8, 1, 5, true, 1).withKeyRange(100, 2);
         Workload.Source source = workload.source(0, 1);
 
         assertThat(new long[] {source.nextKey(), source.nextKey(), source.nextKey()})
                 .containsExactly(100, 101, 100);
-        assertThatIllegalArgumentException().isThrownBy(() -> workload.keys(9_999_999, 2));
+        assertThatIllegalArgumentException().isThrownBy(() -> workload.withKeyRange(9_999_999, 2));
     }
 
     @Test
@@ -77,8 +77,8 @@ class WorkloadTest {
         byte[] encoded = new byte[12];
         System.arraycopy(hole, 0, encoded, 2, hole.length);
         encoded[11] = 9;
-        Template own = new Template(encoded, 4, 0, 1);
-        Template shared = new Template(encoded, 4, 0, 10);
+        RequestTemplate own = new RequestTemplate(encoded, 4, 0, 1);
+        RequestTemplate shared = new RequestTemplate(encoded, 4, 0, 10);
 
         assertThat(own.fill(21).clone()).isNotEqualTo(own.fill(22));
         assertThat(shared.fill(21).clone()).isEqualTo(shared.fill(29)).isNotEqualTo(shared.fill(30));
@@ -86,22 +86,22 @@ class WorkloadTest {
     }
 
     @Test
-    void a_value_tells_its_watchers_when_it_was_written() {
+    void value_starts_with_send_timestamp() {
         byte[] encoded = new byte[12];
-        System.arraycopy(Template.valueHole(10), 0, encoded, 1, 10);
+        System.arraycopy(RequestTemplate.valuePlaceholder(10), 0, encoded, 1, 10);
 
-        byte[] filled = new Template(encoded, 4, 10).fill(1, 0x0102030405060708L);
+        byte[] filled = new RequestTemplate(encoded, 4, 10).fill(1, 0x0102030405060708L);
 
         assertThat(filled).startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8);
     }
 
     @Test
-    void a_template_puts_the_key_and_another_value_into_every_hole() {
+    void template_fills_all_key_and_value_placeholders() {
         byte[] encoded = new byte[2 + 4 + 1 + 3 + 4];
-        System.arraycopy(Template.keyHole(4), 0, encoded, 2, 4);
-        System.arraycopy(Template.valueHole(3), 0, encoded, 7, 3);
-        System.arraycopy(Template.keyHole(4), 0, encoded, 10, 4);
-        Template template = new Template(encoded, 4, 3);
+        System.arraycopy(RequestTemplate.keyPlaceholder(4), 0, encoded, 2, 4);
+        System.arraycopy(RequestTemplate.valuePlaceholder(3), 0, encoded, 7, 3);
+        System.arraycopy(RequestTemplate.keyPlaceholder(4), 0, encoded, 10, 4);
+        RequestTemplate template = new RequestTemplate(encoded, 4, 3);
 
         byte[] first = template.fill(42).clone();
         byte[] second = template.fill(7).clone();

@@ -8,25 +8,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskProbeTest {
     @Test
-    void a_disk_far_below_its_best_is_throttled(@TempDir Path directory) {
+    void sync_rate_far_below_best_counts_as_throttled(@TempDir Path directory) {
         DiskProbe probe = new DiskProbe(directory);
 
-        probe.observe(5500);
-        probe.observe(500);
+        probe.recordRate(5500);
+        probe.recordRate(500);
 
         assertThat(probe.isThrottled(500)).isTrue();
         assertThat(probe.isThrottled(3000)).isFalse();
     }
 
     @Test
-    void a_probe_leaves_nothing_behind(@TempDir Path directory) throws Exception {
+    void probe_deletes_its_temporary_file(@TempDir Path directory) throws Exception {
         assertThat(new DiskProbe(directory).syncsPerSecond()).isPositive();
 
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void the_median_of_an_even_number_is_between_the_middle_two() {
+    void median_of_even_count_averages_middle_values() {
         assertThat(DiskProbe.median(new long[] {9, 1, 4, 2})).isEqualTo(3);
         assertThat(DiskProbe.median(new long[] {9, 1, 4})).isEqualTo(4);
     }

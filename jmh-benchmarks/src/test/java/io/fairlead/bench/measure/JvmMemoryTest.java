@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class JvmMemoryTest {
     @Test
-    void only_pauses_are_read_from_a_log() {
+    void gc_log_parser_ignores_concurrent_phases() {
         String log = """
                 [1.2s][info][gc] GC(0) Pause Init Mark (unload classes) 0.045ms
                 [1.3s][info][gc] GC(0) Concurrent marking 477.125ms

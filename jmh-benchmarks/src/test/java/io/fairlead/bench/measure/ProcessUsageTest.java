@@ -12,7 +12,7 @@ class ProcessUsageTest {
     private static final String STATUS = "Name:\ta\nVmHWM:\t    2048 kB\nVmRSS:\t    1024 kB\nThreads:\t17\n";
 
     @Test
-    void the_name_of_a_command_may_contain_anything() {
+    void stat_with_spaces_and_parentheses_in_command_name_is_parsed() {
         ProcessUsage usage = ProcessUsage.parse(STAT, STATUS);
 
         assertThat(usage).isEqualTo(new ProcessUsage(12_340_000, 5_670_000, 1 << 20, 2 << 20));
@@ -20,23 +20,23 @@ class ProcessUsageTest {
     }
 
     @Test
-    void a_process_without_memory_has_none() {
+    void zombie_process_reports_zero_memory() {
         assertThat(ProcessUsage.parse(STAT, "Name:\tz\nState:\tZ (zombie)\n").residentBytes())
                 .isZero();
     }
 
     @Test
-    void what_is_no_stat_is_refused() {
+    void malformed_stat_file_is_rejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> ProcessUsage.parse("1 (a) S 1", STATUS));
         assertThatIllegalArgumentException().isThrownBy(() -> ProcessUsage.parse("", STATUS));
     }
 
     @Test
-    void a_sample_is_the_difference() {
+    void sample_reports_cpu_time_between_two_readings() {
         List<ProcessUsage> before = List.of(new ProcessUsage(10, 20, 1, 5));
         List<ProcessUsage> after = List.of(new ProcessUsage(110, 70, 2, 6));
 
-        assertThat(ProcessSample.between(List.of(9L), before, after))
+        assertThat(ProcessSample.usageBetween(List.of(9L), before, after))
                 .containsExactly(new ProcessSample(9, 100, 50, 2, 6));
     }
 }

@@ -11,19 +11,19 @@ class StageTimesTest {
     private static final String AFTER = page(110, 0.011, 62, 110);
 
     @Test
-    void stages_are_what_came_between_two_readings() {
+    void stage_histogram_is_difference_between_two_scrapes() {
         StageTimes.Histogram quorum = Objects.requireNonNull(
-                StageTimes.parse(AFTER).since(StageTimes.parse(BEFORE)).get("quorum"));
+                StageTimes.parse(AFTER).deltaSince(StageTimes.parse(BEFORE)).get("quorum"));
 
         assertThat(quorum.count()).isEqualTo(100);
         assertThat(quorum.meanMicros()).isCloseTo(100, within(0.001));
-        assertThat(quorum.boundMicros(0.5)).isCloseTo(10, within(0.001));
-        assertThat(quorum.boundMicros(0.99)).isCloseTo(20, within(0.001));
-        assertThat(quorum.boundMicros(1)).isCloseTo(20, within(0.001));
+        assertThat(quorum.quantileBoundMicros(0.5)).isCloseTo(10, within(0.001));
+        assertThat(quorum.quantileBoundMicros(0.99)).isCloseTo(20, within(0.001));
+        assertThat(quorum.quantileBoundMicros(1)).isCloseTo(20, within(0.001));
     }
 
     @Test
-    void syncs_are_a_stage_too_and_other_metrics_none() {
+    void fsync_histogram_is_parsed_as_stage_and_other_metrics_are_ignored() {
         String page = """
             etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} 4
             etcd_disk_wal_fsync_duration_seconds_count 4
@@ -31,7 +31,7 @@ class StageTimesTest {
             etcd_server_has_leader 1
             """;
 
-        assertThat(StageTimes.parse(page).since(StageTimes.parse(""))).containsOnlyKeys("log-sync");
+        assertThat(StageTimes.parse(page).deltaSince(StageTimes.parse(""))).containsOnlyKeys("log-sync");
     }
 
     private static String page(int count, double sum, int first, int second) {

@@ -7,16 +7,16 @@ import org.junit.jupiter.api.Test;
 
 class ThreadUsageTest {
     @Test
-    void the_kind_of_a_thread_is_its_name_without_numbers() {
-        assertThat(ThreadUsage.kind("12 (raft-io-3-0) S 1 2")).isEqualTo("raft-io-N-N");
-        assertThat(ThreadUsage.kind("12 (C2 (odd)) S 1 2")).isEqualTo("CN (odd)");
+    void numbers_in_thread_names_are_normalized() {
+        assertThat(ThreadUsage.normalizedThreadName("12 (raft-io-3-0) S 1 2")).isEqualTo("raft-io-N-N");
+        assertThat(ThreadUsage.normalizedThreadName("12 (C2 (odd)) S 1 2")).isEqualTo("CN (odd)");
     }
 
     @Test
-    void the_busiest_come_first_and_the_idle_not_at_all() {
+    void threads_are_sorted_by_cpu_time_and_idle_threads_omitted() {
         Map<String, Long> before = Map.of("a", 10L, "b", 10L);
         Map<String, Long> after = Map.of("a", 15L, "b", 10L, "c", 90L);
 
-        assertThat(ThreadUsage.between(before, after)).containsExactly(Map.entry("c", 90L), Map.entry("a", 5L));
+        assertThat(ThreadUsage.usageBetween(before, after)).containsExactly(Map.entry("c", 90L), Map.entry("a", 5L));
     }
 }

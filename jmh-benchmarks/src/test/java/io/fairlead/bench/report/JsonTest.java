@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class JsonTest {
     @Test
-    void what_was_written_can_be_read() {
+    void json_values_round_trip() {
         Map<String, Object> value = new LinkedHashMap<>();
         value.put("text", "a \"quoted\"\nline \\ end");
         value.put("number", 12.5);
@@ -31,13 +31,13 @@ class JsonTest {
     }
 
     @Test
-    void numbers_that_are_none_become_null() {
+    void nan_is_written_as_null() {
         assertThat(Json.write(Double.NaN)).isEqualTo("null\n");
         assertThat(Json.parse("null")).isNull();
     }
 
     @Test
-    void what_is_no_json_is_refused_with_its_position() {
+    void invalid_json_is_rejected_with_position() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Json.parse("{\"a\": 1 \"b\": 2}"))
                 .withMessageContaining("position 8");

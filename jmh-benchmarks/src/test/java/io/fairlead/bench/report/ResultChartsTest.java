@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ResultChartsTest {
     @Test
-    void a_comparison_becomes_a_bar_per_product_with_the_median_of_its_rounds() {
+    void comparison_chart_shows_median_bar_per_product() {
         String svg = ResultCharts.draw(Map.of(
                 "kind",
                 "compare",
@@ -20,7 +20,7 @@ class ResultChartsTest {
     }
 
     @Test
-    void embedded_results_are_grouped_by_what_was_asked() {
+    void embedded_results_are_grouped_by_variant_size_and_depth() {
         String svg = ResultCharts.draw(Map.of(
                 "kind",
                 "embedded",
@@ -41,14 +41,14 @@ class ResultChartsTest {
     }
 
     @Test
-    void gaps_become_a_line() {
+    void failover_results_are_drawn_as_line_chart() {
         assertThat(ResultCharts.draw(
                         Map.of("kind", "failover", "product", "fairlead", "gaps_ms", List.of(250.0, 190.0, 310.0))))
                 .contains("polyline", "fairlead");
     }
 
     @Test
-    void what_is_no_result_is_refused() {
+    void unknown_result_kind_is_rejected() {
         assertThatThrownBy(() -> ResultCharts.draw(Map.of("kind", "cake"))).hasMessageContaining("cake");
     }
 

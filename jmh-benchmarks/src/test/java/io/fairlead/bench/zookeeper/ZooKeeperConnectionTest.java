@@ -18,22 +18,22 @@ class ZooKeeperConnectionTest {
 
     private final ZooKeeperConnection connection = new ZooKeeperConnection(4, 3);
     private final EmbeddedChannel channel = new EmbeddedChannel(connection);
-    private final List<String> ended = new ArrayList<>();
+    private final List<String> results = new ArrayList<>();
 
-    private final class Waiting extends Call {
+    private final class RecordingCall extends Call {
         @Override
-        public void onAnswer(boolean found) {
-            ended.add("found " + found);
+        public void onResponse(boolean found) {
+            results.add("found " + found);
         }
 
         @Override
         public void onError(String error) {
-            ended.add(error);
+            results.add(error);
         }
     }
 
     @BeforeEach
-    void greet() {
+    void completeHandshake() {
         ByteBuf hello = channel.readOutbound();
         assertThat(hello.readableBytes()).isEqualTo(49);
         assertThat(hello.readInt()).isEqualTo(45);
@@ -42,11 +42,11 @@ class ZooKeeperConnectionTest {
         assertThat(connection.ready()).isCompleted();
     }
 
-    private void answer(int xid, int error) {
+    private void receiveResponse(int xid, int error) {
         channel.writeInbound(Unpooled.buffer().writeInt(xid).writeLong(1).writeInt(error));
     }
 
-    private String sent() {
+    private String readSentRequests() {
         connection.flush();
         ByteBuf bytes = channel.readOutbound();
         if (bytes == null) {
@@ -65,36 +65,36 @@ class ZooKeeperConnectionTest {
     }
 
     @Test
-    void a_write_of_an_absent_node_creates_it() {
-        connection.start(Operation.PUT, 7, new Waiting());
-        assertThat(sent()).isEqualTo("5 /k007 ");
+    void write_of_an_absent_node_creates_it() {
+        connection.start(Operation.PUT, 7, new RecordingCall());
+        assertThat(readSentRequests()).isEqualTo("5 /k007 ");
 
-        answer(1, NO_NODE);
-        assertThat(sent()).isEqualTo("1 /k007 ");
-        answer(2, 0);
+        receiveResponse(1, NO_NODE);
+        assertThat(readSentRequests()).isEqualTo("1 /k007 ");
+        receiveResponse(2, 0);
 
-        assertThat(ended).containsExactly("found true");
+        assertThat(results).containsExactly("found true");
     }
 
     @Test
-    void a_linearizable_read_syncs_first() {
-        connection.start(Operation.GET, 7, new Waiting());
-        assertThat(sent()).isEqualTo("9 /k007 4 /k007 ");
+    void linearizable_read_syncs_first() {
+        connection.start(Operation.GET, 7, new RecordingCall());
+        assertThat(readSentRequests()).isEqualTo("9 /k007 4 /k007 ");
 
-        answer(1, 0);
-        assertThat(ended).isEmpty();
-        answer(2, NO_NODE);
+        receiveResponse(1, 0);
+        assertThat(results).isEmpty();
+        receiveResponse(2, NO_NODE);
 
-        assertThat(ended).containsExactly("found false");
+        assertThat(results).containsExactly("found false");
     }
 
     @Test
-    void a_lost_connection_ends_every_call() {
-        connection.start(Operation.SGET, 7, new Waiting());
+    void lost_connection_fails_all_calls() {
+        connection.start(Operation.SGET, 7, new RecordingCall());
 
         channel.close().syncUninterruptibly();
 
-        assertThat(ended).containsExactly("connection lost");
+        assertThat(results).containsExactly("connection lost");
         assertThat(connection.isClosed()).isTrue();
     }
 }

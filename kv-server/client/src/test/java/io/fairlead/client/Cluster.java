@@ -33,8 +33,8 @@ final class Cluster implements AutoCloseable {
         return new HttpTester(member.endpoint().getPort());
     }
 
-    HttpTester.Answer send(String method, String path, String body) {
-        HttpTester.Answer answer = http().send(method, path, body.replace('\'', '"'));
+    HttpTester.HttpResult send(String method, String path, String body) {
+        HttpTester.HttpResult answer = http().send(method, path, body.replace('\'', '"'));
         assertThat(answer.status()).as(answer.body()).isLessThan(300);
         return answer;
     }

@@ -34,7 +34,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void an_instance_is_found_drained_and_removed() throws Exception {
+    void instance_is_found_drained_and_removed() throws Exception {
         FairleadClient caller = cluster.client();
         BlockingQueue<List<Instance>> seen = new LinkedBlockingQueue<>();
         caller.watchService("Orders", seen::add);
@@ -111,7 +111,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void a_name_that_the_cluster_rejects_does_not_end_other_updates() {
+    void name_that_the_cluster_rejects_does_not_end_other_updates() {
         FairleadClient client = cluster.client();
         assertThat(client.instances("orders")).isEmpty();
 
@@ -122,7 +122,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void a_document_is_followed_through_a_canary_release_and_its_deletion() throws Exception {
+    void document_is_followed_through_a_canary_release_and_its_deletion() throws Exception {
         cluster.publish("a.yml", "v: 1");
         FairleadClient canary = cluster.client(cluster.builder().labels("beta"));
         FairleadClient other = cluster.client();
@@ -143,7 +143,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void a_large_document_arrives_whole_and_survives_a_new_subscription() {
+    void large_document_arrives_whole_and_survives_a_new_subscription() {
         String content = "\u4e2d\\ \u2028\t\ud83d\ude00\r\n".repeat(100_000);
         FairleadClient client = cluster.client();
         assertThat(client.findDocument("big.txt")).isEmpty();
@@ -206,7 +206,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void a_blocked_or_failing_listener_does_not_delay_the_view() throws Exception {
+    void blocked_or_failing_listener_does_not_delay_the_view() throws Exception {
         FairleadClient client = cluster.client();
         CompletableFuture<Void> unblocked = new CompletableFuture<>();
         BlockingQueue<List<Instance>> seen = new LinkedBlockingQueue<>();
@@ -224,7 +224,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void the_source_policies_choose_as_the_server_does() {
+    void source_policies_choose_as_the_server_does() {
         IntStream.range(0, 5).forEach(i -> cluster.register("orders", "i" + i));
         LoadBalancer balancer =
                 cluster.client().loadBalancer("orders").policy(Policy.SOURCE_IP).build();

@@ -29,7 +29,7 @@ class EndpointsTest {
             http://u:secret@n1  | false | credentials
             http://n1:2379      | true  | https://
             """)
-    void an_invalid_address_is_named(String text, boolean hasTls, String reason) {
+    void invalid_address_is_named(String text, boolean hasTls, String reason) {
         assertThatThrownBy(() -> Endpoints.parse(List.of(text), hasTls))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(reason)

@@ -91,7 +91,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void a_zone_is_preferred_and_a_filter_is_required() {
+    void zone_is_preferred_and_a_filter_is_required() {
         assertThat(shareOfA(builder().zone("east").build())).isOne();
         assertThat(shareOfA(builder().zone("north").build())).isEqualTo(0.25);
         assertThat(shareOfA(builder().zone("east").metadata("id", "b").build())).isZero();
@@ -102,7 +102,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void a_failing_instance_is_avoided_for_longer_each_time() {
+    void failing_instance_is_avoided_for_longer_each_time() {
         LoadBalancer balancer = builder().zone("east").build();
         Instance a = instances.get(0);
         balancer.failed(a, null);
@@ -122,7 +122,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void an_instance_that_registers_again_is_no_longer_avoided() {
+    void instance_that_registers_again_is_no_longer_avoided() {
         LoadBalancer balancer = builder().zone("east").build();
         balancer.failed(instances.get(0), new ConnectException());
         assertThat(shareOfA(balancer)).isZero();
@@ -141,7 +141,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void a_call_is_repeated_only_if_nothing_was_sent() throws IOException {
+    void call_is_repeated_only_if_nothing_was_sent() throws IOException {
         List<String> called = new ArrayList<>();
         Function<IOException, LoadBalancer.Call<String, IOException>> failingInEast = failure -> instance -> {
             called.add(instance.id());

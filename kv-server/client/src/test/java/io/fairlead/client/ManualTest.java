@@ -23,7 +23,7 @@ class ManualTest {
     private final BlockingQueue<String> applied = new LinkedBlockingQueue<>();
 
     @Test
-    void the_examples_work(@TempDir Path cache) throws Exception {
+    void examples_work(@TempDir Path cache) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/price", exchange -> {
             exchange.sendResponseHeaders(204, -1);

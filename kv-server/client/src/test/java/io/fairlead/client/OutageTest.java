@@ -28,7 +28,7 @@ class OutageTest {
     Path cache;
 
     @Test
-    void the_view_resumes_on_another_member_after_a_kill_or_a_partition() {
+    void view_resumes_on_another_member_after_a_kill_or_a_partition() {
         try (Cluster cluster = new Cluster(3)) {
             cluster.register("orders", "0");
             FairleadClient client = cluster.client();
@@ -50,7 +50,7 @@ class OutageTest {
 
     @Test
     @Tag("extended")
-    void a_member_that_stops_responding_is_left() {
+    void member_that_stops_responding_is_left() {
         try (Cluster cluster = new Cluster(3)) {
             FairleadClient client = cluster.client();
             assertThat(client.instances("orders")).isEmpty();
@@ -63,7 +63,7 @@ class OutageTest {
     }
 
     @Test
-    void an_application_starts_from_its_cache_and_registers_when_the_cluster_is_back() throws IOException {
+    void application_starts_from_its_cache_and_registers_when_the_cluster_is_back() throws IOException {
         try (Cluster cluster = new Cluster(1)) {
             cluster.register("billing", "1");
             cluster.publish("a.yml", "v: 1");
@@ -105,7 +105,7 @@ class OutageTest {
     }
 
     @Test
-    void a_run_that_does_not_need_a_service_keeps_it_current_in_the_cache() {
+    void run_that_does_not_need_a_service_keeps_it_current_in_the_cache() {
         try (Cluster cluster = new Cluster(1)) {
             ClientBuilder builder = cluster.builder().cacheDirectory(cache);
             try (FairleadClient first = builder.build()) {
@@ -123,7 +123,7 @@ class OutageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"truncated", "writable by all"})
-    void a_cache_that_cannot_be_trusted_is_not_used(String fault) throws IOException {
+    void cache_that_cannot_be_trusted_is_not_used(String fault) throws IOException {
         try (Cluster cluster = new Cluster(1)) {
             ClientBuilder builder = cluster.builder().cacheDirectory(cache);
             try (FairleadClient first = builder.build()) {
@@ -141,7 +141,7 @@ class OutageTest {
     }
 
     @Test
-    void a_cluster_that_has_lost_its_data_does_not_empty_a_list() {
+    void cluster_that_has_lost_its_data_does_not_empty_a_list() {
         String port = "--listen-client-urls=http://127.0.0.1:" + FreePort.next();
         String[] options = {port, port.replace("listen", "advertise")};
         try (FairleadClient client = FairleadClient.builder("test")

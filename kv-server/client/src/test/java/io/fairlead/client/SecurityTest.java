@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.client.FairleadException.Reason;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.FreePort;
-import io.fairlead.server.Teams;
 import io.fairlead.server.tls.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,10 +30,10 @@ class SecurityTest {
     @Test
     void wrong_credentials_are_named_and_not_hidden_by_the_cache() {
         try (Cluster cluster = new Cluster(1)) {
-            Teams teams = Teams.enable(cluster.http()).user("shop", "write service shop*");
+            AuthFixture teams = AuthFixture.enableAuth(cluster.http()).addUser("shop", "write service shop*");
             ClientBuilder builder = cluster.builder().cacheDirectory(directory);
             try (FairleadClient good =
-                    builder.token(teams.token("t", "shop") + "\n").build()) {
+                    builder.token(teams.createToken("t", "shop") + "\n").build()) {
                 good.instance("shop", 80).drainTime(Duration.ZERO).register();
                 assertThat(good.instances("shop")).hasSize(1);
                 assertFails(
@@ -65,8 +65,8 @@ class SecurityTest {
         try (Cluster cluster = new Cluster(1)) {
             cluster.register("billing", "1");
             cluster.publish("bank.yml", "pin: 1");
-            Teams teams = Teams.enable(cluster.http()).user("shop", "read service billing");
-            AtomicReference<String> token = new AtomicReference<>(teams.token("old", "shop"));
+            AuthFixture teams = AuthFixture.enableAuth(cluster.http()).addUser("shop", "read service billing");
+            AtomicReference<String> token = new AtomicReference<>(teams.createToken("old", "shop"));
             FairleadClient client = cluster.client(cluster.builder().token(token::get));
 
             assertFails(Reason.PERMISSION_DENIED, () -> client.document("bank.yml"))
@@ -79,17 +79,17 @@ class SecurityTest {
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> client.document("bank.yml").content().equals("pin: 1"));
 
-            teams.call("DELETE", "/auth/v1/tokens/old", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/tokens/old", "");
             eventually(() -> assertThat(client.status().problem()).contains("rejected the token"));
             assertThat(client.instances("billing")).hasSize(1);
 
-            token.set(teams.token("new", "shop"));
+            token.set(teams.createToken("new", "shop"));
             eventually(() -> assertThat(client.status().isStale()).isFalse());
         }
     }
 
     @Test
-    void a_secret_is_decrypted_also_during_an_outage() throws IOException {
+    void secret_is_decrypted_also_during_an_outage() throws IOException {
         Path keys = Files.writeString(directory.resolve("keys"), "0123456789abcdef".repeat(4));
         try (Cluster cluster = new Cluster(1, "--encrypt-key-file=" + keys)) {
             String cipherText = cluster.http()
@@ -117,10 +117,10 @@ class SecurityTest {
                 1,
                 "--listen-client-urls=https://" + address,
                 "--advertise-client-urls=https://" + address,
-                "--cert-file=" + certificates.crt("member"),
-                "--key-file=" + certificates.key("member"))) {
-            FairleadClient client =
-                    cluster.client(cluster.builder().endpoints(address).trustedCa(certificates.crt("authority")));
+                "--cert-file=" + certificates.certificateFile("member"),
+                "--key-file=" + certificates.keyFile("member"))) {
+            FairleadClient client = cluster.client(
+                    cluster.builder().endpoints(address).trustedCa(certificates.certificateFile("authority")));
             client.instance("orders", 443).secure(true).drainTime(Duration.ZERO).register();
             assertThat(client.instances("orders").get(0).uri()).hasToString("https://127.0.0.1:443");
 

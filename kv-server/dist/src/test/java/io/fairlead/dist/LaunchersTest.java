@@ -45,18 +45,18 @@ class LaunchersTest {
 
     @Test
     void java_is_found_before_the_distribution_is_built() throws Exception {
-        Result result = shell(". lib/scripts/java.sh; echo \"$java\"", "not-built");
+        Result result = runShell(". lib/scripts/java.sh; echo \"$java\"", "not-built");
 
         assertThat(result).isEqualTo(new Result(0, System.getProperty("java.home") + "/bin/java\n"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"kv-server", "etcd", "kv-backup", "force-new-cluster", "faster-start"})
-    void a_command_that_needs_rocksdb_names_both_platforms_on_the_wrong_one(String command) throws Exception {
+    void platform_mismatch_error_names_both_platforms(String command) throws Exception {
         Files.writeString(home.resolve("lib/platform"), "macos-x86_64\n");
-        pretendToBe("Darwin", "arm64");
+        fakePlatform("Darwin", "arm64");
 
-        Result result = shell("bin/" + command, ".");
+        Result result = runShell("bin/" + command, ".");
 
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.output())
@@ -65,12 +65,11 @@ class LaunchersTest {
 
     @ParameterizedTest
     @CsvSource({"Darwin, arm64, macos-aarch64", "Darwin, x86_64, macos-x86_64"})
-    void an_installation_for_this_platform_is_accepted(String system, String processor, String platform)
-            throws Exception {
+    void installation_for_this_platform_is_accepted(String system, String processor, String platform) throws Exception {
         Files.writeString(home.resolve("lib/platform"), platform + "\n");
-        pretendToBe(system, processor);
+        fakePlatform(system, processor);
 
-        assertThat(shell(". lib/scripts/check-platform.sh", ".")).isEqualTo(new Result(0, ""));
+        assertThat(runShell(". lib/scripts/check-platform.sh", ".")).isEqualTo(new Result(0, ""));
     }
 
     private static List<Path> commands() throws IOException {
@@ -80,14 +79,14 @@ class LaunchersTest {
     }
 
     /** Replaces {@code uname} for the scripts. */
-    private void pretendToBe(String system, String processor) throws IOException {
+    private void fakePlatform(String system, String processor) throws IOException {
         Path uname = home.resolve("uname");
         Files.writeString(
                 uname, "#!/bin/sh\nif [ \"$1\" = -s ]; then echo %s; else echo %s; fi\n".formatted(system, processor));
         assertThat(uname.toFile().setExecutable(true)).isTrue();
     }
 
-    private Result shell(String script, String homeVariable) throws Exception {
+    private Result runShell(String script, String homeVariable) throws Exception {
         ProcessBuilder builder = new ProcessBuilder("sh", "-euc", "PATH=$PWD:$PATH; " + script)
                 .directory(home.toFile())
                 .redirectErrorStream(true);

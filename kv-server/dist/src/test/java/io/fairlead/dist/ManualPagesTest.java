@@ -23,7 +23,7 @@ class ManualPagesTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     /** Pages whose shell commands are run by {@link OperatingManualTest} or {@link ManualsTest}. */
-    private static final Set<String> TYPED = Set.of(
+    private static final Set<String> TESTED_PAGES = Set.of(
             "docs/compatibility/consul.md",
             "docs/compatibility/etcd-v2.md",
             "docs/compatibility/etcd.md",
@@ -56,7 +56,7 @@ class ManualPagesTest {
             "docs/security/tls.md");
 
     /** Pages whose shell commands no JUnit test runs, each with the reason. */
-    private static final Set<String> NOT_TYPED = Set.of(
+    private static final Set<String> EXEMPT_PAGES = Set.of(
             // CI runs the quick start and the build.
             "README.md",
             // This translation has the same commands as README.md.
@@ -71,9 +71,9 @@ class ManualPagesTest {
             "docs/examples/graceful-upgrade/README.md");
 
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> below = Files.walk(ROOT.resolve("docs"))) {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             List<Path> pages =
-                    new ArrayList<>(below.filter(file -> file.toString().endsWith(".md"))
+                    new ArrayList<>(files.filter(file -> file.toString().endsWith(".md"))
                             .filter(file -> !file.toString().contains("target")
                                     && !file.toString().contains("node_modules"))
                             .toList());
@@ -86,7 +86,7 @@ class ManualPagesTest {
         }
     }
 
-    private static List<String> blocks(Path page, String language) throws IOException {
+    private static List<String> codeBlocks(Path page, String language) throws IOException {
         return BLOCK.matcher(Files.readString(page))
                 .results()
                 .filter(block -> block.group(1).equals(language))
@@ -95,14 +95,14 @@ class ManualPagesTest {
     }
 
     @Test
-    void links_lead_somewhere() throws IOException {
+    void relative_links_and_anchors_resolve() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path page : pages()) {
             String text = BLOCK.matcher(Files.readString(page)).replaceAll("");
             LINK.matcher(text)
                     .results()
                     .map(link -> link.group(1))
-                    .filter(target -> !target.contains("://") && !leadsSomewhere(page, target))
+                    .filter(target -> !target.contains("://") && !isValidLink(page, target))
                     .forEach(target -> broken.add(ROOT.relativize(page) + ": " + target));
         }
         assertThat(broken).isEmpty();
@@ -123,7 +123,7 @@ class ManualPagesTest {
         }
     }
 
-    private static boolean leadsSomewhere(Path page, String target) {
+    private static boolean isValidLink(Path page, String target) {
         int anchor = target.indexOf('#');
         Path file = anchor == 0
                 ? page
@@ -146,34 +146,34 @@ class ManualPagesTest {
     }
 
     @Test
-    void programs_are_pieces_of_sources_that_are_compiled() throws IOException {
+    void java_snippets_are_excerpts_of_compiled_sources() throws IOException {
         List<String> sources = new ArrayList<>();
         try (Stream<Path> files = Files.walk(ROOT)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".java"))
-                    .filter(each -> each.toString().contains("/src/"))
+            for (Path file : files.filter(path -> path.toString().endsWith(".java"))
+                    .filter(path -> path.toString().contains("/src/"))
                     .toList()) {
-                sources.add(squeezed(Files.readString(file)));
+                sources.add(removeWhitespace(Files.readString(file)));
             }
         }
         for (Path page : pages()) {
-            for (String program : blocks(page, "java")) {
-                assertThat(sources.stream().anyMatch(source -> source.contains(squeezed(program))))
-                        .as("%s: a source file must contain%n%s", page, program)
+            for (String snippet : codeBlocks(page, "java")) {
+                assertThat(sources.stream().anyMatch(source -> source.contains(removeWhitespace(snippet))))
+                        .as("%s: a source file must contain%n%s", page, snippet)
                         .isTrue();
             }
         }
     }
 
-    private static String squeezed(String program) {
-        return program.replaceAll("\\s+", "");
+    private static String removeWhitespace(String snippet) {
+        return snippet.replaceAll("\\s+", "");
     }
 
     @Test
-    void commands_are_typed_by_a_test() throws IOException {
+    void every_page_with_shell_commands_is_tested_or_exempt() throws IOException {
         for (Path page : pages()) {
-            if (!blocks(page, "sh").isEmpty()) {
-                assertThat(TYPED.contains(ROOT.relativize(page).toString())
-                                || NOT_TYPED.contains(ROOT.relativize(page).toString()))
+            if (!codeBlocks(page, "sh").isEmpty()) {
+                assertThat(TESTED_PAGES.contains(ROOT.relativize(page).toString())
+                                || EXEMPT_PAGES.contains(ROOT.relativize(page).toString()))
                         .as("%s: run its commands in ManualsTest", page)
                         .isTrue();
             }

@@ -3,8 +3,8 @@ package io.fairlead.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.cli.kvctl.Kvctl;
+import io.fairlead.server.DocumentationShell;
 import io.fairlead.server.FreePort;
-import io.fairlead.server.ManualShell;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class ManualsTest {
 
     @Test
     void environments_page_compares_clones_exports_and_imports() throws Exception {
-        assertThat(printed("config/environments.md"))
+        assertThat(runPages("config/environments.md"))
                 .containsSubsequence(
                         "only-source DEFAULT_GROUP/mail.yml",
                         "-timeout: 2s\n+timeout: 5s",
@@ -41,7 +41,7 @@ class ManualsTest {
 
     @Test
     void config_pages_publish_roll_back_promote_and_watch_a_document() throws Exception {
-        assertThat(printed(
+        assertThat(runPages(
                         "config/publishing.md",
                         "config/canary-releases.md",
                         "config/watching.md",
@@ -62,7 +62,7 @@ class ManualsTest {
 
     @Test
     void discovery_pages_register_drain_override_and_release_instances() throws Exception {
-        assertThat(printed(
+        assertThat(runPages(
                         "discovery/registration.md",
                         "discovery/lookup.md",
                         "discovery/overrides.md",
@@ -93,7 +93,7 @@ class ManualsTest {
 
     @Test
     void etcd_page_mirrors_existing_keys_and_later_changes_from_etcd() throws Exception {
-        ManualShell.assumeInstalled("etcd");
+        DocumentationShell.assumeInstalled("etcd");
         String script = """
                 old=http://127.0.0.1:32379 peer=http://127.0.0.1:%d
                 etcd --data-dir old --listen-client-urls $old --advertise-client-urls $old --listen-peer-urls $peer \\
@@ -110,7 +110,7 @@ class ManualsTest {
 
     @Test
     void eureka_page_registers_and_lists_an_instance() throws Exception {
-        assertThat(printed("compatibility/eureka.md"))
+        assertThat(runPages("compatibility/eureka.md"))
                 .contains("\"apps__hashcode\":\"UP_1_\"")
                 .contains("<status>UP</status>")
                 .doesNotContain("error");
@@ -118,14 +118,14 @@ class ManualsTest {
 
     @Test
     void consul_page_registers_a_service_and_imports_keys() throws Exception {
-        assertThat(printed("compatibility/consul.md"))
+        assertThat(runPages("compatibility/consul.md"))
                 .contains("\"Address\":\"10.0.0.1\"", "new      app/limit", "Nothing was written", "Imported.");
     }
 
     @Test
     void nacos_page_registers_a_service_and_imports_documents() throws Exception {
-        ManualShell.assumeInstalled("jar");
-        assertThat(printed("compatibility/nacos.md"))
+        DocumentationShell.assumeInstalled("jar");
+        assertThat(runPages("compatibility/nacos.md"))
                 .contains(
                         "\"ip\":\"10.0.0.1\"",
                         "limit: 5",
@@ -136,44 +136,46 @@ class ManualsTest {
 
     @Test
     void zookeeper_page_creates_and_reads_znodes_over_http() throws Exception {
-        assertThat(printed("compatibility/zookeeper.md"))
+        assertThat(runPages("compatibility/zookeeper.md"))
                 .contains("[\"users-service\"]", "\"data\":\"http://10.0.0.2:8080\"", "/jobs/job-0000000000")
                 .doesNotContain("error");
     }
 
     @Test
     void dns_page_resolves_a_service() throws Exception {
-        ManualShell.assumeInstalled("dig");
-        assertThat(printed("discovery/dns.md")).contains("10.0.0.1\n", "8080 0a000001.addr.fairlead.");
+        DocumentationShell.assumeInstalled("dig");
+        assertThat(runPages("discovery/dns.md")).contains("10.0.0.1\n", "8080 0a000001.addr.fairlead.");
     }
 
     @Test
     void etcd_v2_page_writes_keys_that_v3_reads() throws Exception {
-        assertThat(printed("compatibility/etcd-v2.md"))
+        assertThat(runPages("compatibility/etcd-v2.md"))
                 .contains("compareAndSwap", "/services/orders/a\n10.0.0.2:8080")
                 .doesNotContain("errorCode");
     }
 
     private static String etcdCommands(Predicate<String> includesBlock) throws IOException {
-        return ManualShell.blocks(ETCD_PAGE).stream().filter(includesBlock).collect(Collectors.joining());
+        return DocumentationShell.shellBlocks(ETCD_PAGE).stream()
+                .filter(includesBlock)
+                .collect(Collectors.joining());
     }
 
     /** Runs the commands of all pages in one shell, and returns the output. */
-    private String printed(String... pages) throws Exception {
+    private String runPages(String... pages) throws Exception {
         StringBuilder commands = new StringBuilder();
         for (String page : pages) {
-            ManualShell.blocks(page).forEach(commands::append);
+            DocumentationShell.shellBlocks(page).forEach(commands::append);
         }
         return run(commands.toString());
     }
 
     private String run(String commands) throws Exception {
-        ManualShell.assumeInstalled("curl", "etcdctl");
+        DocumentationShell.assumeInstalled("curl", "etcdctl");
         int dns = FreePort.next();
         try (TestMember member =
                 new TestMember("--enable-v2", "--dns-port=" + dns, "--zookeeper-port=" + FreePort.next())) {
-            return new ManualShell(directory, Map.of("kvctl", Kvctl.class.getName()))
-                    .type("export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=127.0.0.1:2379\n"
+            return new DocumentationShell(directory, Map.of("kvctl", Kvctl.class.getName()))
+                    .runScript("export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=127.0.0.1:2379\n"
                             .concat(commands)
                             .replaceAll("\\b2379\\b", String.valueOf(member.port()))
                             .replace("-p 8600", "-p " + dns));

@@ -31,8 +31,9 @@ class MemberOptionsTest {
         "2048, -XX:+UseSerialGC, true, Serial, false",
         "2048, -XX:-UseSerialGC -XX:+UseZGC, true, Z, false"
     })
-    void the_collector_depends_on_the_heap_unless_the_operator_has_chosen_one(
-            int defaultHeap, String own, boolean hasShenandoah, String collector, boolean resizes) throws Exception {
+    void collector_depends_on_the_heap_unless_the_operator_has_chosen_one(
+            int defaultHeap, String userOptions, boolean hasShenandoah, String collector, boolean resizes)
+            throws Exception {
         Path library = Files.createDirectories(jdk.resolve("lib/server")).resolve("libjvm.so");
         Files.writeString(library, hasShenandoah ? "ShenandoahControlThread" : "");
         ProcessBuilder shell = new ProcessBuilder(
@@ -47,7 +48,7 @@ class MemberOptionsTest {
                         "real",
                         jdk.resolve("bin/java").toString(),
                         "FAIRLEAD_JAVA_OPTS",
-                        own));
+                        userOptions));
 
         String options = new String(shell.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 

@@ -30,14 +30,14 @@ class MonitoringTest {
     private Path directory;
 
     @Test
-    void everything_that_they_show_is_measured() throws IOException {
+    void dashboard_and_alerts_use_only_exported_metrics() throws IOException {
         String dashboard = Files.readString(MONITORING.resolve("grafana.json"));
         assertThat(new ObjectMapper().readTree(dashboard).get("panels")).hasSizeGreaterThan(10);
-        Set<String> wanted = new TreeSet<>();
+        Set<String> expected = new TreeSet<>();
         Matcher metrics = METRIC.matcher(dashboard + Files.readString(MONITORING.resolve("alerts.yml")));
         while (metrics.find()) {
             if (!LABEL.matcher(metrics.group()).matches()) {
-                wanted.add(metrics.group());
+                expected.add(metrics.group());
             }
         }
         try (TestMember member = new TestMember(
@@ -47,16 +47,16 @@ class MonitoringTest {
             HttpTester http = new HttpTester(member.port());
             http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}");
             http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");
-            String measured = http.send("GET", "/metrics").body();
-            assertThat(wanted)
+            String exported = http.send("GET", "/metrics").body();
+            assertThat(expected)
                     .hasSizeGreaterThan(20)
-                    .allSatisfy(name -> assertThat(measured).containsPattern("(?m)^" + name + "[ {]"));
+                    .allSatisfy(name -> assertThat(exported).containsPattern("(?m)^" + name + "[ {]"));
         }
     }
 
     @Test
     @Tag("extended")
-    void alerts_wake_for_what_they_say() throws Exception {
+    void alert_rules_pass_their_promtool_tests() throws Exception {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/promtool")), "there is no promtool: apt-get install prometheus");
         Files.copy(MONITORING.resolve("alerts.yml"), directory.resolve("alerts.yml"));
@@ -66,7 +66,7 @@ class MonitoringTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(promtool.waitFor()).as(said).isZero();
+        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(promtool.waitFor()).as(output).isZero();
     }
 }

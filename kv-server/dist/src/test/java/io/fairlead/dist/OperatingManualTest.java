@@ -6,9 +6,9 @@ import io.fairlead.cli.backup.BackupTool;
 import io.fairlead.cli.kvctl.Kvctl;
 import io.fairlead.cli.raftlog.RaftLogTool;
 import io.fairlead.cli.recovery.ForceNewCluster;
+import io.fairlead.server.DocumentationShell;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.Main;
-import io.fairlead.server.ManualShell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class OperatingManualTest {
      * Shell commands that wait until the members started by the manual's TLS page are ready. The page itself omits this
      * step.
      */
-    private static final String WAIT = """
+    private static final String WAIT_SCRIPT = """
             ready() { curl -s --cacert ca.crt --cert root.crt --key root.key "https://127.0.0.1:$1/readyz" | grep -q ok; }
             for port in 2379 22379 32379; do
               for i in $(seq 300); do ready $port && break; sleep 0.2; done
@@ -37,31 +37,31 @@ class OperatingManualTest {
     @TempDir
     Path directory;
 
-    private static List<String> blocks(String... pages) throws IOException {
+    private static List<String> shellBlocks(String... pages) throws IOException {
         List<String> blocks = new ArrayList<>();
         for (String page : pages) {
-            blocks.addAll(ManualShell.blocks(page));
+            blocks.addAll(DocumentationShell.shellBlocks(page));
         }
         return blocks;
     }
 
     private static String commands(String... pages) throws IOException {
-        return String.join("", blocks(pages));
+        return String.join("", shellBlocks(pages));
     }
 
     @Test
     void security_pages_enable_tls_authentication_and_limits() throws Exception {
-        ManualShell.assumeInstalled("openssl", "curl", "etcdctl");
-        String script = blocks("security/tls.md", "security/authentication.md", "security/rate-limits.md").stream()
-                .map(block -> block.contains("member 1 ") ? block + WAIT : block)
+        DocumentationShell.assumeInstalled("openssl", "curl", "etcdctl");
+        String script = shellBlocks("security/tls.md", "security/authentication.md", "security/rate-limits.md").stream()
+                .map(block -> block.contains("member 1 ") ? block + WAIT_SCRIPT : block)
                 .collect(Collectors.joining());
         for (String port : List.of("32380", "22380", "32379", "22379", "2380", "2379")) {
             script = script.replaceAll("\\b" + port + "\\b", String.valueOf(FreePort.next()));
         }
 
-        String printed = new ManualShell(directory, Map.of("kv-server", Main.class.getName())).type(script);
+        String output = new DocumentationShell(directory, Map.of("kv-server", Main.class.getName())).runScript(script);
 
-        assertThat(printed)
+        assertThat(output)
                 .contains("\"health\":\"true\"")
                 .contains("Authentication Enabled")
                 .contains("/orders/1\npaid\n")
@@ -71,19 +71,19 @@ class OperatingManualTest {
 
     @Test
     void teams_page_separates_two_teams_and_opens_discovery() throws Exception {
-        ManualShell.assumeInstalled("curl");
+        DocumentationShell.assumeInstalled("curl");
         String clients = freePortPrefix("");
         String peers = freePortPrefix(clients);
         String script = commands("security/teams.md")
                 .replaceAll("\\b1237(?=1\\b)", clients)
                 .replaceAll("\\b1238(?=1\\b)", peers);
 
-        String printed = new ManualShell(
+        String output = new DocumentationShell(
                         directory, Map.of("kv-server", Main.class.getName(), "kvctl", Kvctl.class.getName()))
-                .type(script);
+                .runScript(script);
 
         assertThat(script).doesNotContain("@sys/");
-        assertThat(printed.substring(printed.indexOf("Role orders created")))
+        assertThat(output.substring(output.indexOf("Role orders created")))
                 .doesNotContain("Error:")
                 .containsSubsequence(
                         "write service 'orders-*'",
@@ -117,12 +117,12 @@ class OperatingManualTest {
 
     @Test
     void membership_pages_bootstrap_change_and_recover_a_cluster() throws Exception {
-        ManualShell.assumeInstalled("etcdctl");
+        DocumentationShell.assumeInstalled("etcdctl");
 
         String clients = freePortPrefix("");
         String peers = freePortPrefix(clients);
 
-        String printed = new ManualShell(
+        String output = new DocumentationShell(
                         directory,
                         Map.of(
                                 "kv-server",
@@ -131,14 +131,14 @@ class OperatingManualTest {
                                 ForceNewCluster.class.getName(),
                                 "raftlog",
                                 RaftLogTool.class.getName()))
-                .type(commands(
+                .runScript(commands(
                                 "deployment/bootstrapping.md",
                                 "operations/membership.md",
                                 "operations/disaster-recovery.md")
                         .replace("1237", clients)
                         .replace("1238", peers));
 
-        assertThat(printed)
+        assertThat(output)
                 .containsSubsequence(
                         "ETCD_NAME=\"n4\"",
                         "greeting\nhello\n",
@@ -152,7 +152,7 @@ class OperatingManualTest {
     }
 
     /** Creates a single-member cluster and a certificate to inspect. */
-    private static final String BEFORE = """
+    private static final String SETUP_SCRIPT = """
             kv-server --data-dir new --listen-client-urls http://127.0.0.1:2379 --listen-peer-urls http://127.0.0.1:2380 \\
               --initial-cluster default=http://127.0.0.1:2380 --initial-advertise-peer-urls http://127.0.0.1:2380 &
             openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj "/CN=n1" -keyout n1.key -out n1.crt 2> /dev/null
@@ -162,15 +162,15 @@ class OperatingManualTest {
 
     @Test
     void troubleshooting_page_inspects_a_member_and_restores_deleted_data() throws Exception {
-        ManualShell.assumeInstalled("openssl", "curl", "etcdctl");
-        String script = BEFORE + commands("operations/troubleshooting.md");
+        DocumentationShell.assumeInstalled("openssl", "curl", "etcdctl");
+        String script = SETUP_SCRIPT + commands("operations/troubleshooting.md");
         for (String port : List.of("2380", "2379")) {
             script = script.replaceAll("\\b" + port + "\\b", String.valueOf(FreePort.next()));
         }
 
-        String printed = new ManualShell(directory, Map.of("kv-server", Main.class.getName())).type(script);
+        String output = new DocumentationShell(directory, Map.of("kv-server", Main.class.getName())).runScript(script);
 
-        assertThat(printed)
+        assertThat(output)
                 .containsSubsequence(
                         "\"name\":\"default\"",
                         "ok",
@@ -184,11 +184,11 @@ class OperatingManualTest {
 
     @Test
     void backup_page_restores_an_earlier_revision_and_migrates_from_and_to_etcd() throws Exception {
-        ManualShell.assumeInstalled("etcd", "etcdctl");
+        DocumentationShell.assumeInstalled("etcd", "etcdctl");
         String clients = freePortPrefix("");
         String peers = freePortPrefix(clients);
 
-        String printed = new ManualShell(
+        String output = new DocumentationShell(
                         directory,
                         Map.of(
                                 "kv-server",
@@ -197,9 +197,11 @@ class OperatingManualTest {
                                 BackupTool.class.getName(),
                                 "kvctl",
                                 Kvctl.class.getName()))
-                .type(commands("operations/backup.md").replace("1237", clients).replace("1238", peers));
+                .runScript(commands("operations/backup.md")
+                        .replace("1237", clients)
+                        .replace("1238", peers));
 
-        assertThat(printed)
+        assertThat(output)
                 .containsSubsequence(
                         ".db: ok, revisions 1 to ",
                         "now.db: ok, revisions 1 to 3",
@@ -208,8 +210,8 @@ class OperatingManualTest {
                         "created n5",
                         "moved\nin\n",
                         "| TOTAL KEYS |");
-        String hash = printed.replaceFirst("(?s).*\n(\\d+), 2, -1\n.*", "$1");
-        assertThat(printed).contains(clients + "5, " + hash + ", 2\n");
+        String hash = output.replaceFirst("(?s).*\n(\\d+), 2, -1\n.*", "$1");
+        assertThat(output).contains(clients + "5, " + hash + ", 2\n");
     }
 
     @Test
@@ -217,11 +219,13 @@ class OperatingManualTest {
         String clients = freePortPrefix("");
         String peers = freePortPrefix(clients);
 
-        String printed = new ManualShell(
+        String output = new DocumentationShell(
                         directory, Map.of("kv-server", Main.class.getName(), "kvctl", Kvctl.class.getName()))
-                .type(commands("operations/history.md").replace("1237", clients).replace("1238", peers));
+                .runScript(commands("operations/history.md")
+                        .replace("1237", clients)
+                        .replace("1238", peers));
 
-        assertThat(printed)
+        assertThat(output)
                 .containsSubsequence(
                         "changed",
                         "created",
@@ -238,11 +242,12 @@ class OperatingManualTest {
         String clients = freePortPrefix("");
         String peers = freePortPrefix(clients);
 
-        String printed = new ManualShell(
+        String output = new DocumentationShell(
                         directory, Map.of("kv-server", Main.class.getName(), "kvctl", Kvctl.class.getName()))
-                .type(commands("reference/kvctl.md").replace("1237", clients).replace("1238", peers));
+                .runScript(
+                        commands("reference/kvctl.md").replace("1237", clients).replace("1238", peers));
 
-        assertThat(printed)
+        assertThat(output)
                 .containsSubsequence(
                         "OK\n",
                         "greeting\nhello\n",

@@ -32,7 +32,7 @@ class ThirdPartyNoticesTest {
     }
 
     @Test
-    void a_library_with_an_unknown_license_is_rejected() throws Exception {
+    void library_with_an_unknown_license_is_rejected() throws Exception {
         assertThat(generate(jar("new-library-1.0.jar", "META-INF/LICENSE")))
                 .contains("the license of new-library-1.0.jar is unknown");
         assertThat(directory.resolve("notices.txt")).doesNotExist();

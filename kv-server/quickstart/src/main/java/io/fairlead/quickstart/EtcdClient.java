@@ -159,7 +159,7 @@ final class EtcdClient implements AutoCloseable {
     }
 
     private <M> M call(ServiceName service, String method, MessageLite request, Parser<M> parser) {
-        Future<Buffer> answer = client.request(address).compose(call -> {
+        Future<Buffer> responseBytes = client.request(address).compose(call -> {
             call.serviceName(service).methodName(method).timeout(timeoutMillis, TimeUnit.MILLISECONDS);
             call.end(Buffer.buffer(request.toByteArray()));
             return call.response().compose(response -> {
@@ -173,7 +173,8 @@ final class EtcdClient implements AutoCloseable {
             });
         });
         try {
-            return parser.parseFrom(answer.toCompletionStage()
+            return parser.parseFrom(responseBytes
+                    .toCompletionStage()
                     .toCompletableFuture()
                     .get(timeoutMillis, TimeUnit.MILLISECONDS)
                     .getBytes());

@@ -50,17 +50,17 @@ final class EurekaRegistryClient implements RegistryClient {
     }
 
     @Override
-    public URI resolveInstance(String wanted) throws IOException {
-        FailoverHttpClient.Response answer = members.request("GET", APPS + wanted, "");
+    public URI resolveInstance(String targetService) throws IOException {
+        FailoverHttpClient.Response response = members.request("GET", APPS + targetService, "");
         List<URI> up = new ArrayList<>();
-        for (JsonNode each : answer.body().path("application").path("instance")) {
+        for (JsonNode each : response.body().path("application").path("instance")) {
             if (each.path("status").asText().equals("UP")) {
                 up.add(URI.create("http://" + each.path("ipAddr").asText() + ":"
                         + each.path("port").path("$").asInt()));
             }
         }
         if (up.isEmpty()) {
-            throw new IOException("no available instance of " + wanted + ": " + answer);
+            throw new IOException("no available instance of " + targetService + ": " + response);
         }
         return up.get(ThreadLocalRandom.current().nextInt(up.size()));
     }

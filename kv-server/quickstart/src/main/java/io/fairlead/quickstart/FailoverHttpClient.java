@@ -19,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class FailoverHttpClient {
     private static final ObjectMapper MAPPER = new ObjectMapper();
-    private static final Duration CALL = Duration.ofSeconds(5);
-    private static final long PATIENCE_SECONDS = 15;
+    private static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final long RETRY_SECONDS = 15;
     private static final long PAUSE_NANOS = 50_000_000;
 
     private final HttpClient http =
@@ -30,7 +30,7 @@ final class FailoverHttpClient {
     private volatile int preferred;
 
     FailoverHttpClient(List<URI> members) {
-        this(members, CALL);
+        this(members, DEFAULT_REQUEST_TIMEOUT);
     }
 
     FailoverHttpClient(List<URI> members, Duration requestTimeout) {
@@ -51,10 +51,10 @@ final class FailoverHttpClient {
         for (int tries = 1; ; tries++) {
             int member = (first + tries - 1) % members.size();
             try {
-                Response answer = send(members.get(member), method, path, body);
-                if (!answer.isFailure() || tries == members.size()) {
+                Response response = send(members.get(member), method, path, body);
+                if (!response.isFailure() || tries == members.size()) {
                     preferred = member;
-                    return answer;
+                    return response;
                 }
             } catch (IOException e) {
                 if (tries == members.size()) {
@@ -66,15 +66,15 @@ final class FailoverHttpClient {
 
     /** Retries a request for long enough to outlast a leader election. The request must be idempotent. */
     Response requestWithRetry(String method, String path, String body) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
         while (true) {
             IOException failure;
             try {
-                Response answer = request(method, path, body);
-                if (!answer.isFailure()) {
-                    return answer;
+                Response response = request(method, path, body);
+                if (!response.isFailure()) {
+                    return response;
                 }
-                failure = new IOException(method + " " + path + " failed: " + answer);
+                failure = new IOException(method + " " + path + " failed: " + response);
             } catch (IOException e) {
                 failure = e;
             }

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * disappears even if the leader is killed at the same time.
  */
 final class LeaseDemo {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final long GRACE_SECONDS = 2;
 
     private final LocalCluster cluster;
@@ -25,7 +25,7 @@ final class LeaseDemo {
      * The service addresses that the watcher has seen, by name. Updated on its event loop while holding this object's
      * lock.
      */
-    private final Map<String, String> found = new ConcurrentHashMap<>();
+    private final Map<String, String> discovered = new ConcurrentHashMap<>();
 
     private long nextRevision;
     private int watchedMember;
@@ -42,19 +42,19 @@ final class LeaseDemo {
             watching.watch();
             services.add(startService("orders", "127.0.0.1:8081"));
             services.add(startService("payments", "127.0.0.1:8082"));
-            await("both services to register", () -> found.size() == 2);
+            await("both services to register", () -> discovered.size() == 2);
             out.printf("two services registered with leases; a watcher sees %s%n", describe());
 
             services.get(0).destroyForcibly();
             cluster.kill(leader);
             long killed = System.nanoTime();
             out.printf("killed the service orders and the leader, n%d, with SIGKILL%n", leader);
-            await("the lease of orders to expire", () -> !found.containsKey("orders"));
+            await("the lease of orders to expire", () -> !discovered.containsKey("orders"));
             double seconds = (System.nanoTime() - killed) / 1e9;
             out.printf(
                     "orders expired after %.1f s (lease TTL %d s); payments is still registered at %s%n",
-                    seconds, LeaseDemoService.TTL_SECONDS, found.get("payments"));
-            if (seconds > LeaseDemoService.TTL_SECONDS + GRACE_SECONDS || found.size() != 1) {
+                    seconds, LeaseDemoService.TTL_SECONDS, discovered.get("payments"));
+            if (seconds > LeaseDemoService.TTL_SECONDS + GRACE_SECONDS || discovered.size() != 1) {
                 throw new LocalCluster.ClusterException(
                         "expected only payments to remain within the lease TTL; registered after " + seconds + " s: "
                                 + describe());
@@ -78,7 +78,7 @@ final class LeaseDemo {
 
     private String describe() {
         StringBuilder text = new StringBuilder();
-        found.entrySet().stream()
+        discovered.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(service -> text.append(text.isEmpty() ? "" : " and ")
                         .append(service.getKey())
@@ -87,13 +87,13 @@ final class LeaseDemo {
         return text.toString();
     }
 
-    private synchronized void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    private synchronized void await(String description, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!condition.getAsBoolean()) {
             long left = deadline - System.nanoTime();
             if (left <= 0) {
-                throw new LocalCluster.ClusterException("timed out after " + PATIENCE_SECONDS + " s waiting for " + what
-                        + "; the watcher sees: " + describe());
+                throw new LocalCluster.ClusterException("timed out after " + TIMEOUT_SECONDS + " s waiting for "
+                        + description + "; the watcher sees: " + describe());
             }
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -108,9 +108,9 @@ final class LeaseDemo {
         for (Event event : response.getEventsList()) {
             String name = event.getKv().getKey().toStringUtf8().substring(LeaseDemoService.PREFIX.length());
             if (event.getType() == Event.EventType.DELETE) {
-                found.remove(name);
+                discovered.remove(name);
             } else {
-                found.put(name, event.getKv().getValue().toStringUtf8());
+                discovered.put(name, event.getKv().getValue().toStringUtf8());
             }
         }
         nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);

@@ -33,16 +33,16 @@ record QuickstartOptions(boolean isClean, DemoKind demo) {
         DemoKind demo = DemoKind.NONE;
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
-            boolean namesTour = i > 0 && words.get(i - 1).equals("--demo") && !word.startsWith("--");
+            boolean isDemoName = i > 0 && words.get(i - 1).equals("--demo") && !word.startsWith("--");
             if (word.equals("--clean")) {
                 isClean = true;
             } else if (word.equals("--demo")) {
                 demo = DemoKind.STORE;
-            } else if (namesTour && word.equals("registry")) {
+            } else if (isDemoName && word.equals("registry")) {
                 demo = DemoKind.REGISTRY;
             } else {
                 throw new LocalCluster.ClusterException(
-                        (namesTour ? "unknown demo '" : "unknown option '") + word + "'\n" + USAGE);
+                        (isDemoName ? "unknown demo '" : "unknown option '") + word + "'\n" + USAGE);
             }
         }
         return new QuickstartOptions(isClean, demo);

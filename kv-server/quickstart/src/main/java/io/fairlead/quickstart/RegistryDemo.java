@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * an upgrade and the loss of the leader.
  */
 final class RegistryDemo {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final long POLL_NANOS = 50_000_000;
     private static final int ENOUGH_CALLS = 100;
 
@@ -57,15 +57,15 @@ final class RegistryDemo {
     }
 
     private void upgrade(Process orders) throws IOException {
-        TrafficGenerator there = new TrafficGenerator(members, "orders", "payments");
-        TrafficGenerator back = new TrafficGenerator(members, "payments", "orders");
+        TrafficGenerator ordersToPayments = new TrafficGenerator(members, "orders", "payments");
+        TrafficGenerator paymentsToOrders = new TrafficGenerator(members, "payments", "orders");
         out.printf(
                 "orders discovered payments and called %s; payments discovered orders and called %s%n",
-                there.call(), back.call());
-        there.start();
-        back.start();
+                ordersToPayments.call(), paymentsToOrders.call());
+        ordersToPayments.start();
+        paymentsToOrders.start();
         startService("rest", "orders", "orders-2");
-        await("a response from orders-2", () -> back.responseCount("orders-2") > 0);
+        await("a response from orders-2", () -> paymentsToOrders.responseCount("orders-2") > 0);
         out.println("the services now call each other continuously; orders-2 has started and also receives calls");
 
         int leader = cluster.leader();
@@ -75,14 +75,17 @@ final class RegistryDemo {
         out.printf("killed the leader, n%d, with SIGKILL, and began a graceful shutdown of orders-1%n", leader);
         await("orders-1 to exit", () -> !orders.isAlive());
         out.printf("orders-1 drained and deregistered after %.1f s%n", secondsSince(killed));
-        int answered = back.responseCount("orders-2");
-        await("more responses from orders-2", () -> back.responseCount("orders-2") >= answered + ENOUGH_CALLS);
-        there.stop();
-        back.stop();
-        out.printf("  %s%n  %s%n", there, back);
-        if (!there.failures().isEmpty() || !back.failures().isEmpty()) {
+        int responsesBefore = paymentsToOrders.responseCount("orders-2");
+        await(
+                "more responses from orders-2",
+                () -> paymentsToOrders.responseCount("orders-2") >= responsesBefore + ENOUGH_CALLS);
+        ordersToPayments.stop();
+        paymentsToOrders.stop();
+        out.printf("  %s%n  %s%n", ordersToPayments, paymentsToOrders);
+        if (!ordersToPayments.failures().isEmpty()
+                || !paymentsToOrders.failures().isEmpty()) {
             throw new LocalCluster.ClusterException(
-                    "calls between the services failed: " + there.failures() + back.failures());
+                    "calls between the services failed: " + ordersToPayments.failures() + paymentsToOrders.failures());
         }
         cluster.startMember(leader);
         cluster.awaitReady(leader);
@@ -111,8 +114,8 @@ final class RegistryDemo {
         }
     }
 
-    private Process startService(String door, String service, String id) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(door, service, id));
+    private Process startService(String protocol, String service, String id) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(protocol, service, id));
         arguments.addAll(urls);
         Process process = ServiceLauncher.start(RegistryDemoService.class, arguments);
         services.add(process);
@@ -136,12 +139,12 @@ final class RegistryDemo {
         return (System.nanoTime() - nanos) / 1e9;
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    private static void await(String description, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new LocalCluster.ClusterException(
-                        "timed out after " + PATIENCE_SECONDS + " s waiting for " + what);
+                        "timed out after " + TIMEOUT_SECONDS + " s waiting for " + description);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -23,29 +23,29 @@ public final class RegistryDemoService implements AutoCloseable {
     static final int TTL_SECONDS = 5;
 
     /** How long to keep serving after draining, for callers that resolved this instance just before. */
-    private static final long LATECOMERS_MILLIS = 500;
+    private static final long DRAIN_GRACE_MILLIS = 500;
 
     private static final int MAX_CALL_SECONDS = 1;
 
-    private final RegistryClient door;
+    private final RegistryClient registry;
     private final String id;
     private final ServiceCaller calls = new ServiceCaller();
     private final HttpServer server;
     private final ExecutorService workers = Executors.newCachedThreadPool();
-    private final ScheduledExecutorService heart = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService heartbeatScheduler = Executors.newSingleThreadScheduledExecutor();
     private final ScheduledFuture<?> heartbeats;
     private boolean isLeaving;
 
     /** Starts the HTTP server, registers the instance and begins sending heartbeats. */
-    RegistryDemoService(RegistryClient door, String id) throws IOException {
-        this.door = door;
+    RegistryDemoService(RegistryClient registry, String id) throws IOException {
+        this.registry = registry;
         this.id = id;
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(workers);
         server.createContext("/", this::handleRequest);
         server.start();
-        door.register(server.getAddress().getPort(), TTL_SECONDS);
-        heartbeats = heart.scheduleWithFixedDelay(this::sendHeartbeat, 1, 1, TimeUnit.SECONDS);
+        registry.register(server.getAddress().getPort(), TTL_SECONDS);
+        heartbeats = heartbeatScheduler.scheduleWithFixedDelay(this::sendHeartbeat, 1, 1, TimeUnit.SECONDS);
     }
 
     /**
@@ -55,25 +55,25 @@ public final class RegistryDemoService implements AutoCloseable {
     public static void main(String[] arguments) throws IOException {
         FailoverHttpClient members = new FailoverHttpClient(
                 Arrays.stream(arguments).skip(3).map(URI::create).toList());
-        RegistryClient door = arguments[0].equals("eureka")
+        RegistryClient registry = arguments[0].equals("eureka")
                 ? new EurekaRegistryClient(members, arguments[1], arguments[2])
                 : new RestRegistryClient(members, arguments[1], arguments[2]);
-        RegistryDemoService service = new RegistryDemoService(door, arguments[2]);
+        RegistryDemoService service = new RegistryDemoService(registry, arguments[2]);
         Runtime.getRuntime().addShutdownHook(new Thread(service::close, "leave"));
-        ProcessHandle.current().parent().ifPresent(tour -> tour.onExit().join());
+        ProcessHandle.current().parent().ifPresent(parent -> parent.onExit().join());
         Runtime.getRuntime().halt(1);
     }
 
     private void handleRequest(HttpExchange exchange) throws IOException {
-        String asked = exchange.getRequestURI().getPath().substring(1);
+        String targetService = exchange.getRequestURI().getPath().substring(1);
         int status = 200;
         String text = id;
-        if (!asked.isEmpty()) {
+        if (!targetService.isEmpty()) {
             try {
-                text = calls.get(door.resolveInstance(asked));
+                text = calls.get(registry.resolveInstance(targetService));
             } catch (IOException e) {
                 status = 502;
-                text = id + " cannot call " + asked + ": " + e;
+                text = id + " cannot call " + targetService + ": " + e;
             }
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -85,8 +85,8 @@ public final class RegistryDemoService implements AutoCloseable {
 
     private synchronized void sendHeartbeat() {
         try {
-            if (!door.renew() && !isLeaving) {
-                door.register(server.getAddress().getPort(), TTL_SECONDS);
+            if (!registry.renew() && !isLeaving) {
+                registry.register(server.getAddress().getPort(), TTL_SECONDS);
             }
         } catch (IOException e) {
             // No member responded. The next heartbeat tries again.
@@ -98,16 +98,16 @@ public final class RegistryDemoService implements AutoCloseable {
     public void close() {
         try {
             drain();
-            TimeUnit.MILLISECONDS.sleep(LATECOMERS_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(DRAIN_GRACE_MILLIS);
             server.stop(MAX_CALL_SECONDS);
-            door.deregister();
+            registry.deregister();
         } catch (IOException e) {
             System.err.println(id + " cannot deregister and will expire instead: " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             heartbeats.cancel(false);
-            heart.shutdown();
+            heartbeatScheduler.shutdown();
             workers.shutdown();
         }
     }
@@ -115,6 +115,6 @@ public final class RegistryDemoService implements AutoCloseable {
     /** Drains the instance, and keeps later heartbeats from registering it again. */
     private synchronized void drain() throws IOException {
         isLeaving = true;
-        door.drain();
+        registry.drain();
     }
 }

@@ -44,10 +44,10 @@ final class RestRegistryClient implements RegistryClient {
 
     /** Returns the address of the instance that the registry selects for a service. */
     static URI resolve(FailoverHttpClient members, String service) throws IOException {
-        FailoverHttpClient.Response answer = members.request("GET", SERVICES + service + "/resolve", "");
-        JsonNode chosen = answer.body().path("instances").path(0);
+        FailoverHttpClient.Response response = members.request("GET", SERVICES + service + "/resolve", "");
+        JsonNode chosen = response.body().path("instances").path(0);
         if (chosen.isMissingNode()) {
-            throw new IOException("no available instance of " + service + ": " + answer);
+            throw new IOException("no available instance of " + service + ": " + response);
         }
         return URI.create("http://" + chosen.path("host").asText() + ":"
                 + chosen.path("port").asInt());

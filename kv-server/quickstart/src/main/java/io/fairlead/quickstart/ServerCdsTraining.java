@@ -10,8 +10,8 @@ import java.util.Map;
 
 /** Sends typical first requests to a new member, so that {@code bin/faster-start} can archive the classes they load. */
 public final class ServerCdsTraining {
-    private static final long PATIENCE_MILLIS = 10_000;
-    private static final List<String> PAGES = List.of("/health", "/readyz", "/version", "/metrics");
+    private static final long TIMEOUT_MILLIS = 10_000;
+    private static final List<String> HTTP_PATHS = List.of("/health", "/readyz", "/version", "/metrics");
     private static final Map<String, String> GATEWAY = Map.of(
             "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"YQ==\"}",
             "/v3/kv/range", "{\"key\":\"YQ==\"}");
@@ -21,7 +21,7 @@ public final class ServerCdsTraining {
     /** Sends the requests to the client port given as the first argument. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int port = Integer.parseInt(arguments[0]);
-        try (EtcdClient client = new EtcdClient(port, PATIENCE_MILLIS)) {
+        try (EtcdClient client = new EtcdClient(port, TIMEOUT_MILLIS)) {
             client.watchPrefix("a", 0, event -> {}, () -> {});
             long lease = client.grantLease(60);
             client.put("a", "1", lease);
@@ -31,7 +31,7 @@ public final class ServerCdsTraining {
         }
         HttpClient web = HttpClient.newHttpClient();
         URI member = URI.create("http://127.0.0.1:" + port);
-        for (String page : PAGES) {
+        for (String page : HTTP_PATHS) {
             web.send(HttpRequest.newBuilder(member.resolve(page)).build(), HttpResponse.BodyHandlers.discarding());
         }
         for (Map.Entry<String, String> call : GATEWAY.entrySet()) {

@@ -92,12 +92,12 @@ final class StoreDemo {
                 if (member == 1) {
                     revision = client.getPrefix(PREFIX).getHeader().getRevision();
                 }
-                HashKVResponse answer = client.hashKv(revision);
-                if (member > 1 && answer.getHash() != hash) {
+                HashKVResponse response = client.hashKv(revision);
+                if (member > 1 && response.getHash() != hash) {
                     throw new LocalCluster.ClusterException(
                             "members n1 and n" + member + " have different contents at revision " + revision);
                 }
-                hash = answer.getHash();
+                hash = response.getHash();
             }
         }
     }

@@ -18,19 +18,19 @@ final class TrafficGenerator {
 
     private final FailoverHttpClient members;
     private final String caller;
-    private final String called;
+    private final String callee;
     private final ServiceCaller calls = new ServiceCaller();
-    private final Map<String, Integer> answers = new TreeMap<>();
+    private final Map<String, Integer> responses = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
     private final Thread thread;
     private long slowestNanos;
     private volatile boolean isStopped;
 
-    TrafficGenerator(FailoverHttpClient members, String caller, String called) {
+    TrafficGenerator(FailoverHttpClient members, String caller, String callee) {
         this.members = members;
         this.caller = caller;
-        this.called = called;
-        this.thread = new Thread(this::run, caller + "-calls-" + called);
+        this.callee = callee;
+        this.thread = new Thread(this::run, caller + "-calls-" + callee);
         thread.setDaemon(true);
     }
 
@@ -41,7 +41,7 @@ final class TrafficGenerator {
 
     /** Makes one call without recording it, and returns the ID of the instance that responded. */
     String call() throws IOException {
-        return calls.get(RestRegistryClient.resolve(members, caller).resolve("/" + called));
+        return calls.get(RestRegistryClient.resolve(members, caller).resolve("/" + callee));
     }
 
     private void run() {
@@ -56,18 +56,18 @@ final class TrafficGenerator {
         }
     }
 
-    private synchronized void recordSuccess(String who, long nanos) {
-        answers.merge(who, 1, Integer::sum);
+    private synchronized void recordSuccess(String instance, long nanos) {
+        responses.merge(instance, 1, Integer::sum);
         slowestNanos = Math.max(slowestNanos, nanos);
     }
 
-    private synchronized void recordFailure(String why) {
-        failures.add(why);
+    private synchronized void recordFailure(String reason) {
+        failures.add(reason);
     }
 
     /** Returns the number of calls that an instance has served. */
     synchronized int responseCount(String instance) {
-        return answers.getOrDefault(instance, 0);
+        return responses.getOrDefault(instance, 0);
     }
 
     /** Returns the error messages of the failed calls. */
@@ -81,11 +81,11 @@ final class TrafficGenerator {
         return "%s called %s %d times, %d failed, the slowest took %d ms; responses: %s"
                 .formatted(
                         caller,
-                        called,
-                        answers.values().stream().mapToInt(Integer::intValue).sum() + failures.size(),
+                        callee,
+                        responses.values().stream().mapToInt(Integer::intValue).sum() + failures.size(),
                         failures.size(),
                         TimeUnit.NANOSECONDS.toMillis(slowestNanos),
-                        answers);
+                        responses);
     }
 
     /** Stops making calls, and waits for the in-flight call. */

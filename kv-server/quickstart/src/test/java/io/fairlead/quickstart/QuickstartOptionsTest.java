@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the parsing of the arguments of {@code ./quickstart}. */
 class QuickstartOptionsTest {
-    private static QuickstartOptions options(String typed) {
-        return QuickstartOptions.parse(List.of(typed.split(" ")));
+    private static QuickstartOptions options(String commandLine) {
+        return QuickstartOptions.parse(List.of(commandLine.split(" ")));
     }
 
     @ParameterizedTest
@@ -23,8 +23,8 @@ class QuickstartOptionsTest {
         "--clean --demo registry, true, REGISTRY",
         "--demo registry --clean, true, REGISTRY",
     })
-    void a_tour_is_named_behind_demo(String typed, boolean isClean, QuickstartOptions.DemoKind tour) {
-        assertThat(options(typed)).isEqualTo(new QuickstartOptions(isClean, tour));
+    void demo_option_takes_an_optional_demo_name(String commandLine, boolean isClean, QuickstartOptions.DemoKind demo) {
+        assertThat(options(commandLine)).isEqualTo(new QuickstartOptions(isClean, demo));
     }
 
     @ParameterizedTest
@@ -34,13 +34,13 @@ class QuickstartOptionsTest {
         "registry, unknown option 'registry'",
         "--clena, unknown option '--clena'",
     })
-    void a_wrong_word_is_named_and_all_right_ones_are_said(String typed, String problem) {
-        assertThatThrownBy(() -> options(typed))
+    void unknown_argument_is_rejected_with_usage(String commandLine, String problem) {
+        assertThatThrownBy(() -> options(commandLine))
                 .hasMessageStartingWith(problem + "\nusage: ./quickstart [--clean] [--demo [registry]]\n");
     }
 
     @Test
-    void without_options_the_members_run_on() {
+    void no_demo_is_selected_by_default() {
         assertThat(QuickstartOptions.parse(List.of()))
                 .isEqualTo(new QuickstartOptions(false, QuickstartOptions.DemoKind.NONE));
     }

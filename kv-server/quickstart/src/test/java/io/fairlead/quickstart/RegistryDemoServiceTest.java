@@ -80,7 +80,7 @@ class RegistryDemoServiceTest {
     }
 
     @Test
-    void find_each_other_whichever_door_they_came_by() throws IOException {
+    void services_registered_through_rest_and_eureka_discover_each_other() throws IOException {
         startOrders("orders-1");
         startPayments();
 
@@ -89,7 +89,7 @@ class RegistryDemoServiceTest {
     }
 
     @Test
-    void leave_without_a_failed_call_and_say_why() throws IOException {
+    void graceful_shutdown_fails_no_call_and_records_the_reason() throws IOException {
         startOrders("orders-1");
         startOrders("orders-2");
         startPayments();
@@ -107,19 +107,19 @@ class RegistryDemoServiceTest {
             calls.stop();
         }
         assertThat(calls.failures()).isEmpty();
-        assertThat(whyLeft("orders")).containsExactly("upgraded");
+        assertThat(deregistrationReasons("orders")).containsExactly("upgraded");
     }
 
     private static void awaitMoreResponses(TrafficGenerator calls, String instance) {
-        int answered = calls.responseCount(instance);
-        await().until(() -> calls.responseCount(instance) >= answered + 2);
+        int responsesBefore = calls.responseCount(instance);
+        await().until(() -> calls.responseCount(instance) >= responsesBefore + 2);
     }
 
-    private List<String> whyLeft(String service) throws IOException {
+    private List<String> deregistrationReasons(String service) throws IOException {
         List<String> reasons = new ArrayList<>();
-        JsonNode answer = members.request("GET", "/registry/v1/events?from=1&service=" + service, "")
+        JsonNode response = members.request("GET", "/registry/v1/events?from=1&service=" + service, "")
                 .body();
-        for (JsonNode event : answer.path("events")) {
+        for (JsonNode event : response.path("events")) {
             if (event.path("kind").asText().equals("left")) {
                 reasons.add(event.path("why").asText());
             }

@@ -238,7 +238,7 @@ public final class DataDirectory {
             return;
         }
         try {
-            MemberFile.requireStrictReaders(new NioDisk(path));
+            MemberFile.upgradeToStrictFormat(new NioDisk(path));
             Files.deleteIfExists(path.resolve(PREVIEW_MARKER));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot record the feature level in " + path, e);

@@ -24,7 +24,7 @@ public final class StoreResync {
     public static boolean isNeededAfter(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof StorageException storage) {
-                return storage.isDamage();
+                return storage.isCorruption();
             }
         }
         return false;

@@ -221,7 +221,7 @@ public final class Replica implements AutoCloseable {
             return Need.of(write);
         }
         if (change instanceof TreeRequest tree) {
-            return TreeWrites.need(tree.getWritesList());
+            return TreeWrites.requiredPermissions(tree.getWritesList());
         }
         return change instanceof TxnRequest txn ? Need.of(txn) : Need.USER;
     }
@@ -269,10 +269,10 @@ public final class Replica implements AutoCloseable {
         if (overLimit.isPresent()) {
             return CompletableFuture.completedFuture(StoreLimits.counted(overLimit.get()));
         }
-        if (!quota.admits(kind, request)) {
+        if (!quota.tryAdmit(kind, request)) {
             return proposeWhenThereIsSpace(caller, kind, request);
         }
-        if (quota.isStarting()) {
+        if (quota.isReplayingLog()) {
             return proposeAdmitted(caller, kind, request)
                     .thenCompose(result -> result.isError() && result.error() == KvError.NO_SPACE
                             ? proposeWhenThereIsSpace(caller, kind, request)
@@ -284,7 +284,7 @@ public final class Replica implements AutoCloseable {
     private CompletionStage<KvResult> proposeWhenThereIsSpace(Caller caller, KvCommand.Kind kind, MessageLite request) {
         return quota.awaitSpace(request).thenCompose(outcome -> switch (outcome) {
             case ADMITTED -> proposeAdmitted(caller, kind, request);
-            case FULL -> quota.refuse(request).thenApply(StoreLimits::counted);
+            case FULL -> quota.reject(request).thenApply(StoreLimits::counted);
             case OVERLOADED -> CompletableFuture.failedFuture(compactingError());
         });
     }
@@ -554,7 +554,7 @@ public final class Replica implements AutoCloseable {
 
     /** Reports local corruption as a retryable failure, because other members can serve the read. */
     private RuntimeException translateReadFailure(RuntimeException failure) {
-        return failure instanceof StorageException storage && storage.isDamage()
+        return failure instanceof StorageException storage && storage.isCorruption()
                 ? refusals.record(new ReplicaException(
                         ReplicaException.Reason.STOPPED,
                         true,

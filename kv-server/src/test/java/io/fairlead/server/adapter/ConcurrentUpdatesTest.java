@@ -1,13 +1,13 @@
 package io.fairlead.server.adapter;
 
-import static io.fairlead.server.adapter.consul.ConsulCalls.concurrently;
+import static io.fairlead.server.adapter.consul.ConsulCalls.runConcurrently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
@@ -35,7 +35,7 @@ class ConcurrentUpdatesTest {
     void etcd2_path_does_not_become_both_a_file_and_a_directory() {
         for (int round = 0; round < 30; round++) {
             String path = "/v2/keys/either/" + round;
-            List<Integer> statuses = concurrently(
+            List<Integer> statuses = runConcurrently(
                     2,
                     i -> http.send("PUT", path + (i == 0 ? "" : "/child") + "?value=x")
                             .status());
@@ -44,8 +44,8 @@ class ConcurrentUpdatesTest {
     }
 
     @Test
-    void etcd2_contended_sets_all_succeed_and_report_their_predecessor() {
-        List<JsonNode> sets = concurrently(
+    void etcd2_contended_sets_all_succeed_and_return_the_previous_value() {
+        List<JsonNode> sets = runConcurrently(
                 80, i -> http.send("PUT", "/v2/keys/hot?value=" + i).json());
 
         assertThat(sets).allMatch(set -> set.has("node"));
@@ -57,20 +57,20 @@ class ConcurrentUpdatesTest {
     }
 
     @Test
-    void etcd2_burst_of_appends_creates_a_key_for_each() {
-        concurrently(80, i -> http.send("POST", "/v2/keys/queue?value=" + i));
+    void etcd2_concurrent_appends_each_create_a_key() {
+        runConcurrently(80, i -> http.send("POST", "/v2/keys/queue?value=" + i));
 
         assertThat(http.send("GET", "/v2/keys/queue").json().at("/node/nodes")).hasSize(80);
     }
 
     @Test
     void nacos_contended_publications_and_removals_all_succeed() {
-        List<String> answers = concurrently(
+        List<String> responses = runConcurrently(
                 80,
                 i -> http.send(i % 4 == 0 ? "DELETE" : "POST", CONFIGS + "hot&content=v" + i)
                         .body());
 
-        assertThat(answers).containsOnly("true");
+        assertThat(responses).containsOnly("true");
     }
 
     @Test
@@ -81,7 +81,7 @@ class ConcurrentUpdatesTest {
                 .firstValue("Content-MD5")
                 .orElseThrow();
 
-        List<Integer> statuses = concurrently(
+        List<Integer> statuses = runConcurrently(
                 8,
                 i -> http.send("POST", CONFIGS + "cas&content=v" + i, "", "casMd5", md5)
                         .status());
@@ -103,7 +103,7 @@ class ConcurrentUpdatesTest {
         }
         form.writeBytes(TestMember.utf8("\r\n--b--\r\n").toByteArray());
 
-        concurrently(2, i -> {
+        runConcurrently(2, i -> {
             if (i == 0) {
                 return http.send(
                         "POST",
@@ -127,22 +127,22 @@ class ConcurrentUpdatesTest {
             String parent = "/znodes/v1/parent" + round;
             http.send("POST", parent, "");
 
-            List<Answer> answers = concurrently(
+            List<HttpResult> responses = runConcurrently(
                     2, i -> i == 0 ? http.send("DELETE", parent) : http.send("POST", parent + "/child", ""));
 
-            assertThat(answers.get(1).status()).as(answers.get(1).body()).isEqualTo(201);
+            assertThat(responses.get(1).status()).as(responses.get(1).body()).isEqualTo(201);
         }
     }
 
     @Test
-    void users_need_no_permission_on_what_is_only_compared() {
+    void writes_need_no_permission_on_keys_that_the_adapter_only_compares() {
         try (EmbeddedKv kv = EmbeddedKv.builder().options("--enable-v2").start()) {
             AdapterSupport.eventually(
                     () -> assertThat(kv.members().get(0).server().replica().featureLevel())
                             .isEqualTo(FeatureLevel.SUPPORTED));
-            HttpTester own = AdapterSupport.http(kv.members().get(0));
-            AdapterSupport.enableUsers(own, "app/", "/teams/app/");
-            String token = AdapterSupport.token(own, "app");
+            HttpTester client = AdapterSupport.http(kv.members().get(0));
+            AdapterSupport.enableAuthentication(client, "app/", "/teams/app/");
+            String token = AdapterSupport.token(client, "app");
             List<String> allowed = List.of(
                     "PUT /v1/kv/app/a?flags=1",
                     "DELETE /v1/kv/app/a",
@@ -153,15 +153,15 @@ class ConcurrentUpdatesTest {
                     List.of("PUT /v1/kv/other", "DELETE /v1/kv/app?recurse", "PUT /v2/keys/teams/other?value=1");
 
             for (String call : allowed) {
-                assertThat(status(own, call, token)).as(call).isBetween(200, 201);
+                assertThat(sendAndGetStatus(client, call, token)).as(call).isBetween(200, 201);
             }
             for (String call : denied) {
-                assertThat(status(own, call, token)).as(call).isEqualTo(403);
+                assertThat(sendAndGetStatus(client, call, token)).as(call).isEqualTo(403);
             }
         }
     }
 
-    private static int status(HttpTester http, String call, String token) {
+    private static int sendAndGetStatus(HttpTester http, String call, String token) {
         String[] parts = call.split(" ", 2);
         return http.send(parts[0], parts[1], "", "Authorization", token).status();
     }

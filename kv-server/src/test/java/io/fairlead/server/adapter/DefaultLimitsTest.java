@@ -8,7 +8,7 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.limits.Limit;
@@ -26,7 +26,7 @@ class DefaultLimitsTest {
     private static final String INSTANCES = "/registry/v1/services/orders/instances/";
     private static final String INSTANCE = "{\"host\":\"10.0.0.1\"}";
 
-    private static Answer put(HttpTester http, String key, String value) {
+    private static HttpResult put(HttpTester http, String key, String value) {
         Base64.Encoder base64 = Base64.getEncoder();
         return http.send(
                 "POST",
@@ -44,14 +44,14 @@ class DefaultLimitsTest {
                 .sum();
     }
 
-    private static void assertRefused(Answer answer, int status, String limit) {
-        assertThat(answer.body()).contains(limit, "to raise the limit");
-        assertThat(answer.status()).isEqualTo(status);
+    private static void assertRejected(HttpResult response, int status, String limit) {
+        assertThat(response.body()).contains(limit, "to raise the limit");
+        assertThat(response.status()).isEqualTo(status);
         assertThat(timesExceeded(limit)).isPositive();
     }
 
     @Test
-    void a_refusal_names_the_limit_in_each_protocol_and_removals_still_work() throws Exception {
+    void rejection_names_the_exceeded_limit_in_each_protocol_and_deletes_still_work() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().start()) {
             EmbeddedMember member = kv.members().get(0);
             AdapterSupport.eventually(() -> assertThat(member.server().replica().featureLevel())
@@ -62,9 +62,9 @@ class DefaultLimitsTest {
 
             // Znodes come first: an instance is mirrored to the tree, where its znodes count toward the limit.
             put(http, DefaultLimit.ZNODES.key(), "item=1KiB keys=1");
-            assertRefused(http.send("POST", "/znodes/v1/a", large), 413, "znodes_item");
+            assertRejected(http.send("POST", "/znodes/v1/a", large), 413, "znodes_item");
             assertThat(http.send("POST", "/znodes/v1/a", "small").status()).isEqualTo(201);
-            assertRefused(http.send("POST", "/znodes/v1/b", "small"), 507, "znodes_keys");
+            assertRejected(http.send("POST", "/znodes/v1/b", "small"), 507, "znodes_keys");
             ZooKeeper client = new ZooKeeper(member.zooKeeper(), 40_000, event -> {});
             try {
                 assertThatThrownBy(() ->
@@ -77,13 +77,13 @@ class DefaultLimitsTest {
                 client.close();
             }
 
-            assertRefused(put(http, "@sys/registry/instances/a", large), 400, "instances_item");
-            assertRefused(http.send("PUT", INSTANCES + "a", largeInstance), 413, "instances_item");
+            assertRejected(put(http, "@sys/registry/instances/a", large), 400, "instances_item");
+            assertRejected(http.send("PUT", INSTANCES + "a", largeInstance), 413, "instances_item");
             put(http, DefaultLimit.INSTANCES.key(), "item=1MiB keys=1");
             assertThat(http.send("PUT", INSTANCES + "a", largeInstance).status())
                     .isBetween(200, 201);
-            assertRefused(http.send("PUT", INSTANCES + "b", INSTANCE), 507, "instances_keys");
-            assertRefused(
+            assertRejected(http.send("PUT", INSTANCES + "b", INSTANCE), 507, "instances_keys");
+            assertRejected(
                     http.send("POST", "/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.2&port=80"),
                     507,
                     "instances_keys");
@@ -91,7 +91,7 @@ class DefaultLimitsTest {
             assertThat(http.send("DELETE", INSTANCES + "a").status()).isBetween(200, 204);
 
             put(http, DefaultLimit.CONSUL_SESSIONS.key(), "keys=0");
-            assertRefused(http.send("PUT", "/v1/session/create", "{}"), 507, "consul_sessions_keys");
+            assertRejected(http.send("PUT", "/v1/session/create", "{}"), 507, "consul_sessions_keys");
         }
     }
 }

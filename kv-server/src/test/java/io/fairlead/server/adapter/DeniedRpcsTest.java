@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.Calls;
+import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.nacos.proto.Payload;
@@ -36,7 +36,7 @@ class DeniedRpcsTest {
             "ConfigRemove",
             "ConfigBatchListen");
 
-    private static Payload payload(String type) {
+    private static Payload buildPayload(String type) {
         Payload.Builder payload = Payload.newBuilder();
         payload.getMetadataBuilder().setType(type + "Request");
         payload.getBodyBuilder()
@@ -49,23 +49,23 @@ class DeniedRpcsTest {
 
     @ParameterizedTest
     @CsvSource({"anonymous,user name is empty", "limited,permission denied", "expired,invalid auth token"})
-    void every_method_of_an_adapter_checks_its_caller(String who, String refusal) throws Exception {
+    void every_adapter_rpc_rejects_unauthorized_callers(String callerKind, String rejection) throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder()
-                        .options("--auth-token-ttl=" + (who.equals("expired") ? 1 : 300))
+                        .options("--auth-token-ttl=" + (callerKind.equals("expired") ? 1 : 300))
                         .start();
-                Calls calls = new Calls(kv.endpoints().get(0).getAuthority())) {
+                GrpcTestClient calls = new GrpcTestClient(kv.endpoints().get(0).getAuthority())) {
             HttpTester http = AdapterSupport.http(kv.members().get(0));
-            AdapterSupport.enableUsers(http);
-            Calls user = who.equals("anonymous")
+            AdapterSupport.enableAuthentication(http);
+            GrpcTestClient user = callerKind.equals("anonymous")
                     ? calls
                     : calls.withToken(
-                            who.equals("limited")
+                            callerKind.equals("limited")
                                     ? AdapterSupport.token(http, "app")
                                     : AdapterSupport.expiredToken(http));
             for (Rpc rpc : kv.members().get(0).server().rpcs().all()) {
                 // For a user with limited permissions, xDS filters the resources instead of rejecting the call. See
                 // DiscoveryTeamsTest.
-                boolean isFiltered = who.equals("limited") && rpc.name().startsWith("envoy.");
+                boolean isFiltered = callerKind.equals("limited") && rpc.name().startsWith("envoy.");
                 if (!isFiltered
                         && !rpc.name()
                                 .matches("(etcdserverpb|v3lockpb|v3electionpb|grpc)\\..*|" + NACOS + "|"
@@ -73,23 +73,25 @@ class DeniedRpcsTest {
                     try (TestMember.Stream<Message, Message> stream =
                             user.open(rpc.name(), rpc.request(), rpc.response())) {
                         stream.send(rpc.request());
-                        assertThat(stream.first().toString()).as(rpc.name()).contains(refusal);
+                        assertThat(stream.firstResponseOrStatus().toString())
+                                .as(rpc.name())
+                                .contains(rejection);
                     }
                 }
             }
             try (var stream = user.open(NACOS_STREAM, Payload.getDefaultInstance(), Payload.getDefaultInstance())) {
-                stream.send(payload("ConnectionSetup"));
+                stream.send(buildPayload("ConnectionSetup"));
                 stream.next();
                 for (String type : NACOS_TYPES) {
-                    assertThat(user.call(NACOS, payload(type), Payload.getDefaultInstance())
+                    assertThat(user.call(NACOS, buildPayload(type), Payload.getDefaultInstance())
                                     .getBody()
                                     .getValue()
                                     .toStringUtf8())
                             .as(type)
                             .contains(
-                                    who.equals("limited") && type.equals("ServiceList")
+                                    callerKind.equals("limited") && type.equals("ServiceList")
                                             ? List.of("\"serviceNames\":[]") // Lists are filtered, not rejected.
-                                            : List.of("\"errorCode\":403", refusal));
+                                            : List.of("\"errorCode\":403", rejection));
                 }
             }
         }

@@ -3,7 +3,7 @@ package io.fairlead.server.adapter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
@@ -37,7 +37,7 @@ class DocumentInputTest {
     }
 
     @Test
-    void a_semicolon_is_part_of_a_value() {
+    void semicolon_in_a_parameter_is_not_a_separator() {
         http.send("POST", NACOS + "query&content=url=jdbc:sqlserver://db1;databaseName=shop");
         http.send("POST", NACOS + "form", "content=a;b=c", TYPE, FORM);
 
@@ -46,10 +46,10 @@ class DocumentInputTest {
     }
 
     @Test
-    void a_form_in_gbk_needs_its_charset() {
-        Answer refused = http.send("POST", NACOS + "gbk", "content=%C9%EE%DB%DA", TYPE, FORM);
-        assertThat(refused.status()).isEqualTo(400);
-        assertThat(refused.body()).contains("'content'", "charset=GBK");
+    void gbk_form_is_rejected_unless_it_declares_its_charset() {
+        HttpResult rejected = http.send("POST", NACOS + "gbk", "content=%C9%EE%DB%DA", TYPE, FORM);
+        assertThat(rejected.status()).isEqualTo(400);
+        assertThat(rejected.body()).contains("'content'", "charset=GBK");
 
         http.send("POST", NACOS + "gbk", "content=%C9%EE%DB%DA", TYPE, FORM + ";charset=GBK");
         assertThat(read("gbk")).isEqualTo("深圳");
@@ -59,13 +59,13 @@ class DocumentInputTest {
     void nacos_keeps_the_type_of_invalid_content_and_drops_a_byte_order_mark() {
         http.send("POST", NACOS + "BROKEN.YML", "content=%EF%BB%BFa: [", TYPE, FORM);
 
-        Answer read = http.send("GET", NACOS + "BROKEN.YML");
+        HttpResult read = http.send("GET", NACOS + "BROKEN.YML");
         assertThat(read.body()).isEqualTo("a: [");
         assertThat(read.headers().firstValue("Config-Type")).contains("yaml");
     }
 
     @Test
-    void the_syntax_check_is_skipped_only_on_request() {
+    void syntax_check_is_skipped_only_on_request() {
         String text = "{} // comment";
         assertThat(http.send("PUT", DOCUMENTS + "APP.JSON", text).body()).contains("invalid json", "validate=false");
         assertThat(http.send("PUT", DOCUMENTS + "APP.JSON?validate=no", text).body())
@@ -82,7 +82,7 @@ class DocumentInputTest {
 
     @Test
     @Tag("extended")
-    void the_largest_documents_can_be_searched_and_cloned() {
+    void largest_documents_can_be_searched_and_cloned() {
         String text = "x".repeat(member.replica().documentSizes().contentBytes());
         for (int i = 0; i < 4; i++) {
             assertThat(http.send("PUT", DOCUMENTS + i + "?namespace=large", text)
@@ -101,7 +101,7 @@ class DocumentInputTest {
     }
 
     @Test
-    void a_body_that_is_not_the_text_is_refused() {
+    void multipart_or_non_string_content_is_rejected() {
         assertThat(http.send("PUT", DOCUMENTS + "a.txt", "--x--", TYPE, "multipart/form-data; boundary=x")
                         .body())
                 .contains("curl -T");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,18 +35,18 @@ class EarlierRegistryClientsTest {
         member.close();
     }
 
-    private static Answer ok(String method, String path, String body) {
-        Answer answer = http.send(method, path, body);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer;
+    private static HttpResult sendExpectingOk(String method, String path, String body) {
+        HttpResult response = http.send(method, path, body);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response;
     }
 
-    private static Answer put(String path, String json) {
-        return ok("PUT", path, json.replace('\'', '"'));
+    private static HttpResult put(String path, String json) {
+        return sendExpectingOk("PUT", path, json.replace('\'', '"'));
     }
 
     private static JsonNode get(String path) {
-        return ok("GET", path, "").json();
+        return sendExpectingOk("GET", path, "").json();
     }
 
     @ParameterizedTest
@@ -56,8 +56,8 @@ class EarlierRegistryClientsTest {
         "[::1]:81,0,::1,81,0",
         "https://a.test,0,a.test,0,443"
     })
-    void a_host_with_a_port_is_split(String given, int givenPort, String host, int port, int securePort) {
-        JsonNode stored = put(SERVICES + "split/instances/a", "{'host':'" + given + "','port':" + givenPort + "}")
+    void host_with_a_port_is_split(String inputHost, int inputPort, String host, int port, int securePort) {
+        JsonNode stored = put(SERVICES + "split/instances/a", "{'host':'" + inputHost + "','port':" + inputPort + "}")
                 .json();
 
         assertThat(stored.get("host").asText()).isEqualTo(host);
@@ -66,7 +66,7 @@ class EarlierRegistryClientsTest {
     }
 
     @Test
-    void a_consul_service_has_check_and_checks_and_either_can_be_changed() {
+    void consul_service_is_editable_through_both_the_check_and_checks_fields() {
         put(
                 REGISTER,
                 "{'Name':'both','Tags':['blue'],'Port':" + member.port()
@@ -76,18 +76,19 @@ class EarlierRegistryClientsTest {
         ObjectNode read = (ObjectNode) get(path);
         assertThat(read.at("/check/port").asInt()).isEqualTo(member.port());
 
-        JsonNode same = ok("PUT", path, read.put("weight", 2).toString()).json();
+        JsonNode rewritten =
+                sendExpectingOk("PUT", path, read.put("weight", 2).toString()).json();
         for (String field : new String[] {"check", "node", "consulTags", "silence", "ttlSeconds"}) {
-            assertThat(same.get(field)).as(field).isEqualTo(read.get(field));
+            assertThat(rewritten.get(field)).as(field).isEqualTo(read.get(field));
         }
-        assertThat(same.findValues("definition")).isEqualTo(read.findValues("definition"));
+        assertThat(rewritten.findValues("definition")).isEqualTo(read.findValues("definition"));
 
-        same.withObject("/checks/0/definition").put("intervalMillis", 8000);
-        JsonNode changed = ok("PUT", path, same.toString()).json();
+        rewritten.withObject("/checks/0/definition").put("intervalMillis", 8000);
+        JsonNode changed = sendExpectingOk("PUT", path, rewritten.toString()).json();
         assertThat(changed.at("/check/intervalSeconds").asInt()).isEqualTo(8);
 
         changed.withObject("/check").put("intervalSeconds", 9);
-        assertThat(ok("PUT", path, changed.toString()).json().findValuesAsText("intervalMillis"))
+        assertThat(sendExpectingOk("PUT", path, changed.toString()).json().findValuesAsText("intervalMillis"))
                 .containsExactly("9000");
     }
 
@@ -110,7 +111,7 @@ class EarlierRegistryClientsTest {
     }
 
     @Test
-    void the_catalog_needs_no_node_while_an_id_is_unique() {
+    void catalog_requests_may_omit_the_node_if_the_service_id_is_unique() {
         for (String host : new String[] {"a.test", "b.test"}) {
             put("/v1/catalog/register", "{'Service':{'Service':'lone','Address':'" + host + "','Check':{'TTL':'1h'}}}");
         }
@@ -133,10 +134,10 @@ class EarlierRegistryClientsTest {
     }
 
     @Test
-    void a_nacos_script_can_be_repeated_but_a_creation_overwrites_nothing() {
+    void nacos_service_requests_are_idempotent_but_create_does_not_overwrite() {
         String service = "/nacos/v1/ns/service?serviceName=again&protectThreshold=";
         for (String method : new String[] {"DELETE", "PUT", "POST", "POST"}) {
-            ok(method, service + "0.5", "");
+            sendExpectingOk(method, service + "0.5", "");
         }
         assertThat(http.send("POST", service + "0.1").body()).contains("already exists");
     }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.Teams;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,15 +38,15 @@ class EnvironmentsTest {
 
     private TestMember member;
     private HttpTester http;
-    private Teams teams;
+    private AuthFixture teams;
     private String[] root;
 
     @BeforeAll
     void start() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port(), Duration.ofMinutes(2));
-        teams = Teams.enable(http);
-        root = Teams.bearer(teams.token("tests", "root"));
+        teams = AuthFixture.enableAuth(http);
+        root = AuthFixture.bearer(teams.createToken("tests", "root"));
     }
 
     @AfterAll
@@ -54,13 +54,13 @@ class EnvironmentsTest {
         member.close();
     }
 
-    private Answer send(String method, String path) {
+    private HttpResult send(String method, String path) {
         return http.send(method, path.startsWith("/") ? path : API + path, "", root);
     }
 
     private void publish(String document, String content) {
-        Answer answer = http.send("PUT", API + "documents/" + document, content, root);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        HttpResult response = http.send("PUT", API + "documents/" + document, content, root);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
     private JsonNode importArchive(String query, byte[] archive) {
@@ -87,7 +87,7 @@ class EnvironmentsTest {
     }
 
     @Test
-    void a_clone_is_previewed_follows_its_policy_and_keeps_the_history() {
+    void clone_is_previewed_follows_its_policy_and_keeps_the_history() {
         publish("a.yml?namespace=dev&description=new", "a: dev");
         publish("b.yml?namespace=dev", "b: 1");
         publish("a.yml?namespace=prod", "a: prod");
@@ -119,7 +119,7 @@ class EnvironmentsTest {
     }
 
     @Test
-    void an_export_is_imported_with_any_names_and_details() throws IOException {
+    void export_and_import_preserve_unusual_names_and_metadata() throws IOException {
         publish("a%2Fb%25%5C.yml?namespace=odd&group=..&description=%20x%0A%C2%85%01%27%0A%0A&tags=1,null", "a: 1\r\n");
         publish(".metadata.yml?namespace=odd&application=true", "");
         publish("large?namespace=odd&description=a%0A%0A", "\"\n".repeat(1_000_000));
@@ -164,14 +164,14 @@ class EnvironmentsTest {
     }
 
     @Test
-    void a_rate_limit_does_not_stop_a_clone_halfway() {
+    void rate_limit_does_not_stop_a_clone_halfway() {
         for (int i = 0; i < 20; i++) {
             publish(i + "?namespace=slow", "x".repeat(130_000));
         }
-        teams.user("slow", "write namespace slow", "write namespace slow2");
-        String[] slow = Teams.bearer(teams.token("slow", "slow"));
+        teams.addUser("slow", "write namespace slow", "write namespace slow2");
+        String[] slow = AuthFixture.bearer(teams.createToken("slow", "slow"));
         Base64.Encoder base64 = Base64.getEncoder();
-        teams.call(
+        teams.sendAsRoot(
                 "POST",
                 "/v3/kv/put",
                 "{\"key\":\"%s\",\"value\":\"%s\"}"
@@ -185,7 +185,7 @@ class EnvironmentsTest {
     }
 
     @Test
-    void details_stay_until_a_publication_names_them() {
+    void description_and_tags_are_kept_unless_a_publication_sets_them() {
         String document = "documents/d?namespace=details";
         publish("d?namespace=details&description=Orders&tags=a&tags=b", "1");
         publish("d?namespace=details", "2");
@@ -204,7 +204,7 @@ class EnvironmentsTest {
     }
 
     @Test
-    void a_search_finds_lines_also_in_a_canary_release() {
+    void search_finds_lines_also_in_a_canary_release() {
         publish("s?namespace=search&tags=db", "a\nurl=DB-Old.internal\n");
         publish("t?namespace=search", "x");
         publish("t/gray?namespace=search&percent=5", "db-old");
@@ -235,7 +235,7 @@ class EnvironmentsTest {
                 .at("/pageItems/0/id")
                 .asText();
 
-        Answer cloned = http.send(
+        HttpResult cloned = http.send(
                 "POST",
                 NACOS + "clone=true&tenant=n2",
                 "[{\"cfgId\":\"" + id + "\",\"dataId\":\"c.yml\",\"group\":\"\"}]",
@@ -260,7 +260,7 @@ class EnvironmentsTest {
     }
 
     @Test
-    void a_namespace_is_described_once_for_both_apis_and_deleted_with_its_documents() {
+    void namespace_is_shared_by_native_and_nacos_apis_and_deleted_with_its_documents() {
         String nacos = "/nacos/v1/console/namespaces?";
         assertThat(send("POST", nacos + "customNamespaceId=gone&namespaceName=Gone")
                         .body())
@@ -289,11 +289,11 @@ class EnvironmentsTest {
     }
 
     @Test
-    void a_team_reaches_only_its_own_documents() {
+    void team_can_access_only_its_own_documents() {
         publish("mine?namespace=t1", "shared");
         publish("theirs?namespace=t1", "shared");
-        teams.user("team", "read document mine t1", "write namespace t2", "read namespace t3");
-        String[] team = Teams.bearer(teams.token("team", "team"));
+        teams.addUser("team", "read document mine t1", "write namespace t2", "read namespace t3");
+        String[] team = AuthFixture.bearer(teams.createToken("team", "team"));
         String theirs = send("GET", NACOS + "show=all&tenant=t1&dataId=theirs")
                 .json()
                 .path("id")

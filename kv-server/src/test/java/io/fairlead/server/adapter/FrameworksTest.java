@@ -39,7 +39,7 @@ class FrameworksTest {
     @TempDir
     private Path home;
 
-    private ClientProgram run(String libraries, String program, String... arguments) throws IOException {
+    private ClientProgram startClient(String libraries, String program, String... arguments) throws IOException {
         assumeTrue(
                 Files.exists(CLIENTS.resolve(libraries)), libraries + " is missing; .ci/run installs it in " + CLIENTS);
         List<String> command = new ArrayList<>(List.of(
@@ -59,13 +59,13 @@ class FrameworksTest {
         return new ClientProgram(Map.of(), command);
     }
 
-    private static String servers(EmbeddedKv kv) {
+    private static String serverAddresses(EmbeddedKv kv) {
         return kv.endpoints().stream().map(URI::getAuthority).collect(Collectors.joining(","));
     }
 
-    private static void awaitLast(ClientProgram program, String kind, String line) {
+    private static void awaitLastLine(ClientProgram program, String kind, String line) {
         eventually(() -> assertThat(program.lines())
-                .filteredOn(one -> one.startsWith(kind))
+                .filteredOn(printed -> printed.startsWith(kind))
                 .last()
                 .isEqualTo(kind + line));
     }
@@ -75,56 +75,56 @@ class FrameworksTest {
      */
     @ParameterizedTest
     @CsvSource({"nacos1,OldNacos", "alibaba,Alibaba"})
-    void a_client_of_nacos_hears_of_instances_and_settings(String name, String program, EmbeddedKv kv)
+    void nacos_client_receives_instance_and_config_changes_after_failover(String name, String program, EmbeddedKv kv)
             throws Exception {
-        EmbeddedMember leader = AdapterSupport.leader(kv);
-        HttpTester http = AdapterSupport.http(AdapterSupport.other(kv, leader));
+        EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
+        HttpTester http = AdapterSupport.http(AdapterSupport.otherRunningMember(kv, leader));
         String document = "/config/v1/documents/" + name + ".properties";
         http.send("PUT", document, "greeting=hello");
-        try (ClientProgram client = run(name, program, servers(kv), name)) {
-            awaitLast(client, "ports ", "[1]");
-            awaitLast(client, "greeting=", "hello");
+        try (ClientProgram client = startClient(name, program, serverAddresses(kv), name)) {
+            awaitLastLine(client, "ports ", "[1]");
+            awaitLastLine(client, "greeting=", "hello");
             int before = client.lines().size();
 
             leader.kill();
             eventually(() -> AdapterSupport.register(http, name, "other", "'host':'127.0.0.1','port':2"));
             http.send("PUT", document, "greeting=again");
 
-            awaitLast(client, "ports ", "[1, 2]");
-            awaitLast(client, "greeting=", "again");
+            awaitLastLine(client, "ports ", "[1, 2]");
+            awaitLastLine(client, "greeting=", "again");
             assertThat(client.lines().stream().skip(before)).doesNotContain("ports []", "ports [2]");
         }
     }
 
     @Test
     void dubbo_calls_an_application_that_it_finds_by_its_metadata(EmbeddedKv kv) throws Exception {
-        EmbeddedMember member = AdapterSupport.other(kv, AdapterSupport.leader(kv));
-        try (ClientProgram first = run(
+        EmbeddedMember member = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
+        try (ClientProgram first = startClient(
                         "dubbo", "DubboCalls", "nacos://" + member.endpoint().getAuthority(), "one");
-                ClientProgram second = run("dubbo", "DubboCalls", "zookeeper://" + member.zooKeeper(), "two")) {
-            awaitLast(first, "hello ", "caller from one");
-            awaitLast(second, "hello ", "caller from two");
+                ClientProgram second = startClient("dubbo", "DubboCalls", "zookeeper://" + member.zooKeeper(), "two")) {
+            awaitLastLine(first, "hello ", "caller from one");
+            awaitLastLine(second, "hello ", "caller from two");
         }
     }
 
     @Test
-    void dubbo_finds_providers_that_came_through_nacos_or_zookeeper_through_both(EmbeddedKv kv) throws Exception {
-        String nacos = "nacos://" + servers(kv).replaceFirst(",", "?backup=");
+    void dubbo_providers_are_discoverable_across_nacos_and_zookeeper(EmbeddedKv kv) throws Exception {
+        String nacos = "nacos://" + serverAddresses(kv).replaceFirst(",", "?backup=");
         String zooKeeper = "zookeeper://"
                 + kv.members().stream()
                         .map(EmbeddedMember::zooKeeper)
                         .collect(Collectors.joining(","))
                         .replaceFirst(",", "?backup=");
-        try (ClientProgram first = run("dubbo", "Dubbo", nacos, "1");
-                ClientProgram second = run("dubbo", "Dubbo", zooKeeper, "2")) {
-            awaitLast(first, "ports ", "[1, 2]");
-            awaitLast(second, "ports ", "[1, 2]");
+        try (ClientProgram first = startClient("dubbo", "Dubbo", nacos, "1");
+                ClientProgram second = startClient("dubbo", "Dubbo", zooKeeper, "2")) {
+            awaitLastLine(first, "ports ", "[1, 2]");
+            awaitLastLine(second, "ports ", "[1, 2]");
 
-            AdapterSupport.leader(kv).kill();
-            try (ClientProgram third = run("dubbo", "Dubbo", nacos, "3")) {
-                List.of(first, second, third).forEach(one -> awaitLast(one, "ports ", "[1, 2, 3]"));
+            AdapterSupport.awaitLeader(kv).kill();
+            try (ClientProgram third = startClient("dubbo", "Dubbo", nacos, "3")) {
+                List.of(first, second, third).forEach(consumer -> awaitLastLine(consumer, "ports ", "[1, 2, 3]"));
             }
-            List.of(first, second).forEach(one -> awaitLast(one, "ports ", "[1, 2]"));
+            List.of(first, second).forEach(consumer -> awaitLastLine(consumer, "ports ", "[1, 2]"));
         }
     }
 }

@@ -17,7 +17,7 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.proto.WatchResponse;
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.Calls;
+import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.api.proto.health.HealthCheckRequest;
 import io.fairlead.server.api.proto.health.HealthCheckResponse;
@@ -75,9 +75,9 @@ class FullStoreTest {
                 .join();
     }
 
-    private static void overwrite(EmbeddedMember member, int rounds, int atOnce, int bytes) {
+    private static void overwrite(EmbeddedMember member, int rounds, int concurrency, int bytes) {
         for (int round = 0; round < rounds; round++) {
-            List<CompletableFuture<KvResult>> writes = IntStream.range(0, atOnce)
+            List<CompletableFuture<KvResult>> writes = IntStream.range(0, concurrency)
                     .mapToObj(i -> put(member, "hot", bytes))
                     .toList();
             assertThat(writes)
@@ -87,7 +87,7 @@ class FullStoreTest {
     }
 
     /** Writes until the store is full, and returns the number of accepted writes. */
-    private static int fill(EmbeddedMember member, Function<Integer, String> key) {
+    private static int fillStore(EmbeddedMember member, Function<Integer, String> key) {
         for (int i = 0; i < 40; i++) {
             KvResult result = put(member, key.apply(i), 200_000).join();
             if (result.isError()) {
@@ -104,12 +104,12 @@ class FullStoreTest {
                 .members(3)
                 .options(QUOTA, "--election-timeout=1000")
                 .start()) {
-            EmbeddedMember leader = AdapterSupport.leader(kv);
-            EmbeddedMember follower = AdapterSupport.other(kv, leader);
+            EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
+            EmbeddedMember follower = AdapterSupport.otherRunningMember(kv, leader);
             overwrite(follower, 20, 1, 100_000);
             assertThat(read(follower, KvStore::compactedRevision)).isNegative();
 
-            try (Calls calls = new Calls(follower.endpoint().getPort())) {
+            try (GrpcTestClient calls = new GrpcTestClient(follower.endpoint().getPort())) {
                 WatchRequest.Builder watch = WatchRequest.newBuilder();
                 watch.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("quiet"));
                 var events = calls.open("etcdserverpb.Watch/Watch", watch.build(), WatchResponse.getDefaultInstance());
@@ -131,20 +131,20 @@ class FullStoreTest {
             leader.kill();
             await(() -> kv.leader().isPresent()
                     && replica(follower).standing().leader()
-                            == replica(AdapterSupport.leader(kv)).memberId());
+                            == replica(AdapterSupport.awaitLeader(kv)).memberId());
             overwrite(follower, 20, 1, 400_000);
             assertThat(replica(follower).alarms()).isEmpty();
         }
     }
 
     @Test
-    void a_store_that_history_filled_accepts_the_first_write_after_a_restart_with_defaults(@TempDir Path data) {
+    void store_full_of_history_accepts_writes_after_restart_with_auto_compaction(@TempDir Path data) {
         try (EmbeddedKv kv = EmbeddedKv.builder()
                 .directory(data)
                 .options(QUOTA, "--auto-compaction-retention=0")
                 .start()) {
             EmbeddedMember member = kv.members().get(0);
-            fill(member, i -> "hot");
+            fillStore(member, i -> "hot");
             assertThat(read(member, KvStore::compactedRevision)).isNegative();
             member.kill();
         }
@@ -158,7 +158,7 @@ class FullStoreTest {
     }
 
     @Test
-    void a_store_full_of_live_data_resumes_sessions_and_deletes_and_then_accepts_writes() throws Exception {
+    void full_store_allows_session_resumption_and_deletes_and_recovers_when_space_is_freed() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().options(QUOTA).start()) {
             EmbeddedMember member = kv.members().get(0);
             await(() -> replica(member).featureLevel() >= FeatureLevel.ATOMIC_WRITES);
@@ -172,7 +172,7 @@ class FullStoreTest {
             first.create("/b", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             first.create("/mine", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
-            assertThat(fill(member, i -> "live/" + i)).isBetween(13, 15);
+            assertThat(fillStore(member, i -> "live/" + i)).isBetween(13, 15);
             assertThat(put(member, "small", 1).join().error()).isEqualTo(KvError.NO_SPACE);
             assertThat(read(member, KvStore::compactedRevision))
                     .as("no history is worth compacting")
@@ -207,7 +207,7 @@ class FullStoreTest {
         }
     }
 
-    private static String ask(EmbeddedMember member, String word) throws IOException {
+    private static String sendFourLetterWord(EmbeddedMember member, String word) throws IOException {
         String[] address = member.zooKeeper().split(":", -1);
         try (Socket socket = new Socket(address[0], Integer.parseInt(address[1]))) {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
@@ -215,7 +215,7 @@ class FullStoreTest {
         }
     }
 
-    private static ServingStatus grpcHealth(Calls calls, String service) {
+    private static ServingStatus grpcHealth(GrpcTestClient calls, String service) {
         return calls.call(
                         "grpc.health.v1.Health/Check",
                         HealthCheckRequest.newBuilder().setService(service).build(),
@@ -223,7 +223,7 @@ class FullStoreTest {
                 .getStatus();
     }
 
-    private static void alarm(EmbeddedMember member, AlarmAction action, AlarmType type) {
+    private static void setAlarm(EmbeddedMember member, AlarmAction action, AlarmType type) {
         AlarmRequest request =
                 AlarmRequest.newBuilder().setAction(action).setAlarm(type).build();
         replica(member)
@@ -235,13 +235,13 @@ class FullStoreTest {
     @Test
     void health_probes_report_alarms_and_liveness_probes_do_not() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.start();
-                Calls calls = new Calls(kv.endpoints().get(0).getPort())) {
+                GrpcTestClient calls = new GrpcTestClient(kv.endpoints().get(0).getPort())) {
             EmbeddedMember member = kv.members().get(0);
             HttpTester http = new HttpTester(member.endpoint().getPort());
             List<String> probes = List.of(
                     "/health", "/eureka/status", "/v1/operator/autopilot/health", "/nacos/v1/console/health/readiness");
             for (AlarmType type : List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)) {
-                alarm(member, AlarmAction.ACTIVATE, type);
+                setAlarm(member, AlarmAction.ACTIVATE, type);
 
                 assertThat(probes).map(path -> http.send("GET", path).status()).containsExactly(503, 503, 429, 503);
                 assertThat(probes)
@@ -251,9 +251,9 @@ class FullStoreTest {
                         .allSatisfy(path ->
                                 assertThat(http.send("GET", path).body()).contains(type.name()));
                 assertThat(grpcHealth(calls, "etcdserverpb.KV")).isEqualTo(ServingStatus.NOT_SERVING);
-                assertThat(ask(member, "isro")).isEqualTo("ro");
-                assertThat(ask(member, "srvr")).contains("Mode: standalone\n", "Alarm: " + type);
-                assertThat(ask(member, "mntr"))
+                assertThat(sendFourLetterWord(member, "isro")).isEqualTo("ro");
+                assertThat(sendFourLetterWord(member, "srvr")).contains("Mode: standalone\n", "Alarm: " + type);
+                assertThat(sendFourLetterWord(member, "mntr"))
                         .contains(type == AlarmType.NOSPACE ? "zk_alarm_nospace\t1" : "zk_alarm_corrupt\t1");
 
                 assertThat(List.of("/livez", "/nacos/v1/console/health/liveness"))
@@ -261,13 +261,13 @@ class FullStoreTest {
                         .containsOnly(200);
                 assertThat(http.send("GET", "/v1/status/leader").body()).contains(":8300");
                 assertThat(grpcHealth(calls, "")).isEqualTo(ServingStatus.SERVING);
-                assertThat(ask(member, "ruok")).isEqualTo("imok");
+                assertThat(sendFourLetterWord(member, "ruok")).isEqualTo("imok");
 
-                alarm(member, AlarmAction.DEACTIVATE, type);
+                setAlarm(member, AlarmAction.DEACTIVATE, type);
 
                 assertThat(probes).map(path -> http.send("GET", path).status()).containsOnly(200);
                 assertThat(grpcHealth(calls, "etcdserverpb.KV")).isEqualTo(ServingStatus.SERVING);
-                assertThat(ask(member, "isro")).isEqualTo("rw");
+                assertThat(sendFourLetterWord(member, "isro")).isEqualTo("rw");
             }
         }
     }

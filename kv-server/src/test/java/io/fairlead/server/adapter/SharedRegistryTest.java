@@ -22,7 +22,7 @@ import org.xbill.DNS.Type;
 @KvCluster
 class SharedRegistryTest {
     @Test
-    void who_comes_through_one_door_is_found_through_all(EmbeddedKv kv) throws Exception {
+    void instance_registered_through_one_protocol_is_visible_in_all(EmbeddedKv kv) throws Exception {
         HttpTester http = AdapterSupport.http(kv.members().get(0));
         AdapterSupport.register(http, "shop", "192.0.2.1", "'host':'192.0.2.1','port':80");
         http.send(
@@ -42,13 +42,13 @@ class SharedRegistryTest {
         List<String> all =
                 IntStream.rangeClosed(1, 5).mapToObj(i -> "192.0.2." + i).toList();
 
-        for (String door : List.of(
+        for (String path : List.of(
                 "/registry/v1/services/shop",
                 "/eureka/apps/SHOP",
                 "/v1/health/service/shop?passing",
                 "/nacos/v1/ns/instance/list?serviceName=shop&healthyOnly=true",
                 "/znodes/v1/services/shop?view=children")) {
-            eventually(() -> assertThat(http.send("GET", door).body()).as(door).contains(all));
+            eventually(() -> assertThat(http.send("GET", path).body()).as(path).contains(all));
         }
         Message query = Message.newQuery(
                 org.xbill.DNS.Record.newRecord(Name.fromString("shop.public.fairlead."), Type.A, DClass.IN));

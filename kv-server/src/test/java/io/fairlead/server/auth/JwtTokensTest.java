@@ -39,15 +39,15 @@ class JwtTokensTest {
     private final Accounts accounts = new Accounts();
 
     @BeforeEach
-    void enable() {
-        accounts.set(state(7));
+    void enableAuthentication() {
+        accounts.set(authState(7));
     }
 
-    private static AuthState state(long revision) {
+    private static AuthState authState(long revision) {
         return AuthState.newBuilder().setEnabled(true).setRevision(revision).build();
     }
 
-    private static KeyPair pair(String kind) throws GeneralSecurityException {
+    private static KeyPair generateKeyPair(String kind) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(kind.startsWith("P-") ? "EC" : kind);
         if (kind.startsWith("P-")) {
             generator.initialize(new ECGenParameterSpec("secp" + kind.substring(2) + "r1"));
@@ -55,7 +55,7 @@ class JwtTokensTest {
         return generator.generateKeyPair();
     }
 
-    private Path file(String name, Object content) throws IOException {
+    private Path writePem(String name, Object content) throws IOException {
         Path file = directory.resolve(name);
         try (Writer text = Files.newBufferedWriter(file);
                 JcaPEMWriter pem = new JcaPEMWriter(text)) {
@@ -65,46 +65,50 @@ class JwtTokensTest {
     }
 
     /** Writes a private key in PKCS#8 format, as newer OpenSSL commands do. */
-    private Path pkcs8(Key key) throws IOException {
+    private Path writePkcs8(Key key) throws IOException {
         String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(key.getEncoded());
         return Files.writeString(
                 directory.resolve("pkcs8"), "-----BEGIN PRIVATE KEY-----\n" + text + "\n-----END PRIVATE KEY-----\n");
     }
 
-    private static Tokens tokens(String options) {
+    private static Tokens createJwtTokens(String options) {
         return Tokens.of("jwt," + options, Duration.ZERO, Clock.systemUTC());
     }
 
-    private String issue(Tokens tokens) {
+    private String issueToken(Tokens tokens) {
         return tokens.issue(ANN, accounts.state()).orElseThrow();
     }
 
     @ParameterizedTest
     @CsvSource({"RS256,RSA", "PS512,RSA", "ES256,P-256", "ES384,P-384", "EdDSA,Ed25519"})
-    void a_token_is_signed_with_one_key_and_checked_with_either(String method, String kind) throws Exception {
-        KeyPair pair = pair(kind);
-        Path own = kind.equals("RSA") ? file("private", pair.getPrivate()) : pkcs8(pair.getPrivate());
-        Path other = file("public", pair.getPublic());
+    void token_signed_with_the_private_key_is_verified_with_the_public_key(String method, String kind)
+            throws Exception {
+        KeyPair pair = generateKeyPair(kind);
+        Path privateKey = kind.equals("RSA") ? writePem("private", pair.getPrivate()) : writePkcs8(pair.getPrivate());
+        Path publicKey = writePem("public", pair.getPublic());
 
-        String token = issue(tokens("sign-method=" + method + ",priv-key=" + own + ",ttl=10m"));
+        String token = issueToken(createJwtTokens("sign-method=" + method + ",priv-key=" + privateKey + ",ttl=10m"));
 
-        assertThat(tokens("sign-method=" + method + ",pub-key=" + other).holder(token, accounts))
-                .isEqualTo("ann");
-        assertThat(tokens("pub-key=" + other + ", priv-key=" + pkcs8(pair.getPrivate()) + ", sign-method=" + method)
+        assertThat(createJwtTokens("sign-method=" + method + ",pub-key=" + publicKey)
                         .holder(token, accounts))
                 .isEqualTo("ann");
-        assertThat(tokens("sign-method=" + method + ",pub-key=" + other).issue(ANN, accounts.state()))
+        assertThat(createJwtTokens("pub-key=" + publicKey + ", priv-key=" + writePkcs8(pair.getPrivate())
+                                + ", sign-method=" + method)
+                        .holder(token, accounts))
+                .isEqualTo("ann");
+        assertThat(createJwtTokens("sign-method=" + method + ",pub-key=" + publicKey)
+                        .issue(ANN, accounts.state()))
                 .as("a public key cannot issue tokens")
                 .isEmpty();
     }
 
     @Test
-    void a_secret_in_common_will_do() throws IOException {
+    void hmac_token_is_verified_with_the_shared_secret() throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), "short");
 
-        String token = issue(tokens("sign-method=HS256,priv-key=" + secret));
+        String token = issueToken(createJwtTokens("sign-method=HS256,priv-key=" + secret));
 
-        assertThat(tokens("sign-method=HS256,priv-key=" + secret).holder(token, accounts))
+        assertThat(createJwtTokens("sign-method=HS256,priv-key=" + secret).holder(token, accounts))
                 .isEqualTo("ann");
         String claims = new String(
                 Base64.getUrlDecoder().decode(token.substring(token.indexOf('.') + 1, token.lastIndexOf('.'))),
@@ -113,18 +117,18 @@ class JwtTokensTest {
     }
 
     @Test
-    void a_token_ends_with_the_next_change_of_users_and_a_forged_one_never_counts() throws IOException {
+    void outdated_forged_unsigned_and_truncated_tokens_are_rejected() throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), "a secret");
         Path another = Files.writeString(directory.resolve("another"), "another");
-        Tokens tokens = tokens("sign-method=HS256,priv-key=" + secret);
-        String token = issue(tokens);
-        String forged = issue(tokens("sign-method=HS256,priv-key=" + another));
+        Tokens tokens = createJwtTokens("sign-method=HS256,priv-key=" + secret);
+        String token = issueToken(tokens);
+        String forged = issueToken(createJwtTokens("sign-method=HS256,priv-key=" + another));
         String unsigned = Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString("{\"alg\":\"none\"}".getBytes(StandardCharsets.UTF_8))
                 + token.substring(token.indexOf('.'), token.lastIndexOf('.') + 1);
 
-        accounts.set(state(8));
+        accounts.set(authState(8));
 
         assertDenied(tokens, token, KvError.AUTH_OLD_REVISION);
         assertDenied(tokens, forged, KvError.INVALID_AUTH_TOKEN);
@@ -140,22 +144,22 @@ class JwtTokensTest {
     }
 
     @Test
-    void a_setting_that_cannot_work_says_why() throws Exception {
-        Path rsa = file("rsa", pair("RSA").getPrivate());
+    void invalid_jwt_options_get_descriptive_errors() throws Exception {
+        Path rsa = writePem("rsa", generateKeyPair("RSA").getPrivate());
         Path text = Files.writeString(directory.resolve("text"), "no key");
 
-        assertWrong("sign-method=RS257,priv-key=" + rsa, "RS257", "RS256");
-        assertWrong("priv-key=" + rsa, "sign-method=");
-        assertWrong("sign-method=RS256", "priv-key=FILE");
-        assertWrong("sign-method=RS256,priv-key=" + text, text.toString(), "no key in PEM format");
-        assertWrong("sign-method=RS256,priv-key=/nowhere/key", "/nowhere/key");
-        assertWrong("sign-method=ES256,priv-key=" + rsa, rsa.toString(), "RSA");
-        assertWrong("sign-method=RS256,priv-key=" + rsa + ",ttl=soon", "ttl=soon");
-        assertWrong("sign-method=RS256,key=" + rsa, "unknown option");
+        assertInvalidOptions("sign-method=RS257,priv-key=" + rsa, "RS257", "RS256");
+        assertInvalidOptions("priv-key=" + rsa, "sign-method=");
+        assertInvalidOptions("sign-method=RS256", "priv-key=FILE");
+        assertInvalidOptions("sign-method=RS256,priv-key=" + text, text.toString(), "no key in PEM format");
+        assertInvalidOptions("sign-method=RS256,priv-key=/nowhere/key", "/nowhere/key");
+        assertInvalidOptions("sign-method=ES256,priv-key=" + rsa, rsa.toString(), "RSA");
+        assertInvalidOptions("sign-method=RS256,priv-key=" + rsa + ",ttl=soon", "ttl=soon");
+        assertInvalidOptions("sign-method=RS256,key=" + rsa, "unknown option");
     }
 
-    private static void assertWrong(String options, String... parts) {
-        assertThatThrownBy(() -> tokens(options))
+    private static void assertInvalidOptions(String options, String... parts) {
+        assertThatThrownBy(() -> createJwtTokens(options))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(parts);
     }

@@ -17,43 +17,44 @@ import org.junit.jupiter.api.Test;
 class PasswordHasherTest {
     private final PasswordHasher passwords = new PasswordHasher(4);
 
-    private static <T> T get(CompletionStage<T> answer) throws Exception {
-        return answer.toCompletableFuture().get(60, TimeUnit.SECONDS);
+    private static <T> T awaitResult(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void only_the_password_that_was_hidden_is_right() throws Exception {
-        ByteString hidden = get(passwords.hashPassword("here", () -> false, "pässword"));
+    void only_the_hashed_password_is_accepted() throws Exception {
+        ByteString hash = awaitResult(passwords.hashPassword("here", () -> false, "pässword"));
 
-        assertThat(hidden.toStringUtf8()).startsWith("$2a$04$");
+        assertThat(hash.toStringUtf8()).startsWith("$2a$04$");
         for (int i = 0; i < 2; i++) {
-            assertThat(get(passwords.verify("here", () -> false, "pässword", hidden)))
+            assertThat(awaitResult(passwords.verify("here", () -> false, "pässword", hash)))
                     .isTrue();
-            assertThat(get(passwords.verify("here", () -> false, "password", hidden)))
+            assertThat(awaitResult(passwords.verify("here", () -> false, "password", hash)))
                     .isFalse();
-            assertThat(get(passwords.verify("here", () -> false, "", hidden))).isFalse();
+            assertThat(awaitResult(passwords.verify("here", () -> false, "", hash)))
+                    .isFalse();
         }
-        assertThat(get(passwords.verify("here", () -> false, "", ByteString.EMPTY)))
+        assertThat(awaitResult(passwords.verify("here", () -> false, "", ByteString.EMPTY)))
                 .isFalse();
-        assertThat(get(passwords.verify("here", () -> false, "x", ByteString.copyFromUtf8("no hash"))))
+        assertThat(awaitResult(passwords.verify("here", () -> false, "x", ByteString.copyFromUtf8("no hash"))))
                 .isFalse();
     }
 
     @Test
-    void a_hash_that_etcd_made_is_taken() throws Exception {
-        ByteString hidden = ByteString.copyFromUtf8("$2a$10$N9qo8uLOickgx2ZMRZoMyeIjZAgcfl7p92ldGxad68LJZdL17lhWy");
+    void verification_handles_hashes_with_different_costs() throws Exception {
+        ByteString hash = ByteString.copyFromUtf8("$2a$10$N9qo8uLOickgx2ZMRZoMyeIjZAgcfl7p92ldGxad68LJZdL17lhWy");
 
-        assertThat(get(passwords.verify("here", () -> false, "some other", hidden)))
+        assertThat(awaitResult(passwords.verify("here", () -> false, "some other", hash)))
                 .isFalse();
-        assertThat(get(passwords.verify(
-                        "here", () -> false, "abc", get(passwords.hashPassword("here", () -> false, "abc")))))
+        assertThat(awaitResult(passwords.verify(
+                        "here", () -> false, "abc", awaitResult(passwords.hashPassword("here", () -> false, "abc")))))
                 .isTrue();
     }
 
     /** Running bcrypt separately for each of the 1,000 requests would exceed the test's timeout. */
     @Test
     void queued_requests_with_the_same_password_share_one_check() throws Exception {
-        ByteString hash = get(new PasswordHasher(13).hashPassword("here", () -> false, "secret"));
+        ByteString hash = awaitResult(new PasswordHasher(13).hashPassword("here", () -> false, "secret"));
         List<CompletableFuture<Boolean>> checks = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             checks.add(
@@ -61,18 +62,18 @@ class PasswordHasherTest {
         }
         var wrong = passwords.verify("here", () -> false, "guess", hash);
 
-        assertThat(get(wrong)).isFalse();
+        assertThat(awaitResult(wrong)).isFalse();
         assertThat(checks).allMatch(CompletableFuture::join);
     }
 
     @Test
-    void nobody_works_for_a_client_that_is_gone() {
-        assertThatThrownBy(() -> get(passwords.hashPassword("here", () -> true, "x")))
+    void cancelled_request_is_not_hashed() {
+        assertThatThrownBy(() -> awaitResult(passwords.hashPassword("here", () -> true, "x")))
                 .hasCauseInstanceOf(RejectedExecutionException.class);
     }
 
     @Test
-    void floods_from_many_hosts_share_one_bounded_queue_that_still_admits_a_new_host() throws Exception {
+    void full_queue_still_admits_a_request_from_a_new_host() throws Exception {
         CompletableFuture<Boolean> isCancelled = new CompletableFuture<>();
         int queued = 0;
         for (int i = 0; i < 5000; i++) {
@@ -87,17 +88,17 @@ class PasswordHasherTest {
         isCancelled.complete(true);
 
         assertThat(queued).isBetween(2000, 2500);
-        assertThat(get(lone).isEmpty()).isFalse();
+        assertThat(awaitResult(lone).isEmpty()).isFalse();
     }
 
     @Test
-    void a_flood_from_one_place_leaves_the_next_turn_to_others() throws Exception {
+    void burst_from_one_host_does_not_starve_other_hosts() throws Exception {
         // The hashing threads block on this future until all requests are queued.
         CompletableFuture<Boolean> isCancelled = new CompletableFuture<>();
         AtomicInteger done = new AtomicInteger();
-        List<CompletableFuture<?>> flood = new ArrayList<>();
+        List<CompletableFuture<?>> burst = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            flood.add(passwords
+            burst.add(passwords
                     .hashPassword("flooder", isCancelled::join, "x")
                     .thenRun(done::incrementAndGet)
                     .toCompletableFuture());
@@ -113,9 +114,9 @@ class PasswordHasherTest {
                 },
                 "x");
         isCancelled.complete(false);
-        get(lone);
+        awaitResult(lone);
 
         assertThat(doneBefore.get()).isLessThan(400);
-        get(CompletableFuture.allOf(flood.toArray(CompletableFuture[]::new)));
+        awaitResult(CompletableFuture.allOf(burst.toArray(CompletableFuture[]::new)));
     }
 }

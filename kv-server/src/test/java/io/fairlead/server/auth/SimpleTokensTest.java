@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 class SimpleTokensTest {
     private static final Duration TTL = Duration.ofMinutes(5);
 
-    private final MovedClock clock = new MovedClock();
+    private final ManualClock clock = new ManualClock();
     private final Accounts accounts = new Accounts();
     private final Tokens tokens = new SimpleTokens(TTL, clock, () -> clock.nanos, 10_000);
 
     /** A clock that the test advances manually. */
-    private static final class MovedClock extends Clock {
+    private static final class ManualClock extends Clock {
         private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
         private long nanos;
@@ -52,12 +52,12 @@ class SimpleTokensTest {
     }
 
     @BeforeEach
-    void enable() {
-        accounts.set(state(3, "a key"));
+    void enableAuthentication() {
+        accounts.set(authState(3, "a key"));
         accounts.put(user("ann", "hidden"));
     }
 
-    private static AuthState state(long revision, String key) {
+    private static AuthState authState(long revision, String key) {
         return AuthState.newBuilder()
                 .setEnabled(!key.isEmpty())
                 .setRevision(revision)
@@ -72,7 +72,7 @@ class SimpleTokensTest {
                 .build();
     }
 
-    private String signIn() {
+    private String issueToken() {
         return tokens.issue(user("ann", "hidden"), accounts.state()).orElseThrow();
     }
 
@@ -84,16 +84,16 @@ class SimpleTokensTest {
     }
 
     @Test
-    void a_token_counts_on_every_member_and_after_a_restart() {
-        String token = signIn();
+    void token_is_valid_on_every_member_and_after_a_restart() {
+        String token = issueToken();
 
         assertThat(tokens.holder(token, accounts)).isEqualTo("ann");
         assertThat(new SimpleTokens(TTL, clock).holder(token, accounts)).isEqualTo("ann");
     }
 
     @Test
-    void it_counts_as_long_as_it_is_used() {
-        String token = signIn();
+    void token_expires_only_after_being_unused_for_its_ttl() {
+        String token = issueToken();
         for (int i = 0; i < 10; i++) {
             clock.advance(TTL.minusSeconds(1));
             assertThat(tokens.holder(token, accounts)).isEqualTo("ann");
@@ -106,8 +106,8 @@ class SimpleTokensTest {
     }
 
     @Test
-    void it_ends_with_the_password_with_its_user_and_with_authentication() {
-        String token = signIn();
+    void token_is_invalidated_by_password_change_key_change_or_user_deletion() {
+        String token = issueToken();
         tokens.holder(token, accounts);
 
         accounts.put(user("ann", "another"));
@@ -115,16 +115,16 @@ class SimpleTokensTest {
         accounts.put(user("ann", "hidden"));
         assertThat(tokens.holder(token, accounts)).isEqualTo("ann");
 
-        accounts.set(state(4, "another key"));
+        accounts.set(authState(4, "another key"));
         assertInvalid(tokens, token);
-        accounts.set(state(4, "a key"));
+        accounts.set(authState(4, "a key"));
         accounts.removeUser("ann");
         assertInvalid(tokens, token);
     }
 
     @Test
-    void what_is_cut_or_changed_is_no_token() {
-        String token = signIn();
+    void truncated_or_modified_token_is_rejected() {
+        String token = issueToken();
         accounts.put(user("bob", "hidden"));
 
         for (int length = 0; length < token.length(); length++) {
@@ -139,17 +139,17 @@ class SimpleTokensTest {
     }
 
     @Test
-    void a_full_cache_evicts_the_user_with_the_most_tokens() {
+    void full_cache_evicts_the_user_with_the_most_tokens() {
         accounts.put(user("bob", "hidden"));
         String bobs = tokens.issue(user("bob", "hidden"), accounts.state()).orElseThrow();
-        String anns = signIn();
+        String anns = issueToken();
         clock.advance(TTL.minusSeconds(1));
         tokens.holder(bobs, accounts);
         tokens.holder(anns, accounts);
 
         for (int i = 0; i < 100; i++) {
             clock.advance(Duration.ofSeconds(1));
-            tokens.holder(signIn(), accounts);
+            tokens.holder(issueToken(), accounts);
         }
 
         assertThat(tokens.holder(bobs, accounts)).isEqualTo("bob");
@@ -157,14 +157,14 @@ class SimpleTokensTest {
     }
 
     @Test
-    void it_says_which_revision_of_users_it_knows() {
-        assertThat(tokens.revision(signIn())).isEqualTo(3);
+    void token_carries_its_auth_revision() {
+        assertThat(tokens.revision(issueToken())).isEqualTo(3);
         assertThat(tokens.revision("none")).isZero();
     }
 
     @Test
-    void a_token_in_use_survives_a_step_of_the_wall_clock() {
-        String token = signIn();
+    void token_in_use_survives_a_step_of_the_wall_clock() {
+        String token = issueToken();
         tokens.holder(token, accounts);
 
         clock.now = clock.now.plus(Duration.ofDays(1));

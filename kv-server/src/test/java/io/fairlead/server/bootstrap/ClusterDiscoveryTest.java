@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
-import io.fairlead.server.Calls;
 import io.fairlead.server.ClusterMember;
 import io.fairlead.server.FreePort;
-import io.fairlead.server.OneMember;
+import io.fairlead.server.GrpcTestClient;
+import io.fairlead.server.InProcessMember;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Settings;
 import io.fairlead.server.StartException;
@@ -26,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests bootstrapping with etcd's v3 discovery protocol. */
 class ClusterDiscoveryTest {
-    private static OneMember service;
+    private static InProcessMember service;
 
     @TempDir
     Path directory;
 
     @BeforeAll
     static void start(@TempDir Path data) throws IOException {
-        service = new OneMember(data);
+        service = new InProcessMember(data);
     }
 
     @AfterAll
@@ -41,8 +41,8 @@ class ClusterDiscoveryTest {
         service.close();
     }
 
-    private static void setSize(String token, String size) {
-        try (Calls calls = new Calls(service.port())) {
+    private static void setClusterSize(String token, String size) {
+        try (GrpcTestClient calls = new GrpcTestClient(service.port())) {
             calls.call(
                     "etcdserverpb.KV/Put",
                     PutRequest.newBuilder()
@@ -67,8 +67,8 @@ class ClusterDiscoveryTest {
     }
 
     @Test
-    void the_first_members_to_register_form_the_cluster_and_restart_without_the_service() throws Exception {
-        setSize("two", "2");
+    void first_members_to_register_form_the_cluster_and_restart_without_the_service() throws Exception {
+        setClusterSize("two", "2");
         String unreachable = "--discovery-endpoints=127.0.0.1:" + FreePort.next();
 
         CompletableFuture<ServerConfig> first = CompletableFuture.supplyAsync(
@@ -84,15 +84,15 @@ class ClusterDiscoveryTest {
     }
 
     @Test
-    void a_used_data_directory_without_the_discovered_members_does_not_bootstrap() throws IOException {
+    void used_data_directory_without_the_discovered_members_does_not_bootstrap() throws IOException {
         Files.createFile(Files.createDirectory(directory.resolve("n1")).resolve("member"));
 
         assertThat(discover("unused", 1).joining()).isTrue();
     }
 
     @Test
-    void a_missing_or_invalid_size_and_contradicting_options_are_rejected() {
-        setSize("bad", "0");
+    void missing_or_invalid_size_and_contradicting_options_are_rejected() {
+        setClusterSize("bad", "0");
 
         assertThatThrownBy(() -> discover("missing", 1))
                 .isInstanceOf(StartException.class)

@@ -20,7 +20,7 @@ class ClusterFileTest {
     Path directory;
 
     @Test
-    void it_is_read_as_it_was_written() throws IOException {
+    void token_and_member_names_round_trip() throws IOException {
         ClusterFile written = ClusterFile.read(directory);
         assertThat(written.hasToken("blue")).isEmpty();
         written.saveTokenIfAbsent("blue");
@@ -38,7 +38,7 @@ class ClusterFileTest {
     }
 
     @Test
-    void a_file_that_somebody_else_wrote_is_named() throws IOException {
+    void unrecognized_file_is_rejected_with_its_path() throws IOException {
         Path file = Files.writeString(directory.resolve("cluster"), "blue\nn1=http://10.0.0.1:2380\n");
 
         assertThatThrownBy(() -> ClusterFile.read(directory))

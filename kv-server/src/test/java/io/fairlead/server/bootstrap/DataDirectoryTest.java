@@ -20,7 +20,7 @@ class DataDirectoryTest {
     Path directory;
 
     @Test
-    void it_is_for_its_owner_only() throws IOException {
+    void new_directory_is_accessible_only_to_its_owner() throws IOException {
         Path data = directory.resolve("new/data");
         DataDirectory.prepare(data);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
@@ -28,7 +28,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_file_in_its_place_is_named() throws IOException {
+    void regular_file_is_rejected_as_data_directory() throws IOException {
         Path data = Files.createFile(directory.resolve("data"));
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> DataDirectory.prepare(data))
@@ -36,7 +36,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void that_of_an_etcd_is_left_alone() throws IOException {
+    void etcd_data_directory_is_rejected() throws IOException {
         Files.createDirectories(directory.resolve("member/wal"));
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> DataDirectory.prepare(directory))
@@ -44,7 +44,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void healthy_data_is_not_given_up_for_what_the_machine_refuses() {
+    void permission_and_resource_errors_are_not_reported_as_corruption() {
         RocksDBException denied =
                 new RocksDBException("While open a file for reading: /x/kv/CURRENT: Permission denied");
         assertThat(Remedy.of(new StorageException("cannot open /x/kv", denied), directory))

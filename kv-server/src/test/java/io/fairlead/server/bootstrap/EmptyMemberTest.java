@@ -56,18 +56,18 @@ class EmptyMemberTest {
         return "http://127.0.0.1:" + ports.get(3 + member);
     }
 
-    private String list(int... members) {
+    private String initialCluster(int... members) {
         return IntStream.of(members).mapToObj(i -> "n" + i + "=" + peerUrl(i)).collect(Collectors.joining(","));
     }
 
-    private Path data(int member) {
+    private Path dataDirectory(int member) {
         return directory.resolve("n" + member);
     }
 
     private ServerConfig options(int member, String members, String token) {
         return Settings.parse(
                 "--name=n" + member,
-                "--data-dir=" + data(member),
+                "--data-dir=" + dataDirectory(member),
                 "--listen-client-urls=http://127.0.0.1:" + ports.get(member),
                 "--listen-peer-urls=" + peerUrl(member),
                 "--initial-cluster=" + members,
@@ -86,8 +86,8 @@ class EmptyMemberTest {
         Optional.ofNullable(running.remove(member)).ifPresent(Server::close);
     }
 
-    private HttpTester.Answer send(int member, String method, String path, String body, String... headers) {
-        HttpTester.Answer response = new HttpTester(ports.get(member)).send(method, path, body, headers);
+    private HttpTester.HttpResult send(int member, String method, String path, String body, String... headers) {
+        HttpTester.HttpResult response = new HttpTester(ports.get(member)).send(method, path, body, headers);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         return response;
     }
@@ -98,7 +98,7 @@ class EmptyMemberTest {
     }
 
     private Path backupWithAuthentication() throws IOException {
-        Replica replica = start(0, list(0)).replica();
+        Replica replica = start(0, initialCluster(0)).replica();
         send(0, "PUT", "/v1/kv/a", "kept");
         send(0, "POST", "/v3/auth/user/add", ROOT);
         send(0, "POST", "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
@@ -116,7 +116,7 @@ class EmptyMemberTest {
             backup.writeTo(out);
         }
         stop(0);
-        DataDirectory.delete(data(0));
+        DataDirectory.delete(dataDirectory(0));
         return file;
     }
 
@@ -124,10 +124,11 @@ class EmptyMemberTest {
     void member_that_starts_before_its_separately_restored_peers_joins_them_and_accepts_their_tokens()
             throws IOException {
         Path backup = backupWithAuthentication();
-        String all = list(0, 1, 2);
+        String all = initialCluster(0, 1, 2);
         KvRestore.Terms terms = new KvRestore.Terms(0, 1, true, true);
-        RestoredCluster.restoreMember(backup, terms, "n0", all, "restore", data(0), changes -> {});
-        RestoredCluster.restoreMember(backup, terms, "n1", list(2, 1, 0), "restore", data(1), changes -> {});
+        RestoredCluster.restoreMember(backup, terms, "n0", all, "restore", dataDirectory(0), changes -> {});
+        RestoredCluster.restoreMember(
+                backup, terms, "n1", initialCluster(2, 1, 0), "restore", dataDirectory(1), changes -> {});
 
         CompletableFuture<Throwable> needsRestart = new CompletableFuture<>();
         start(2, all).onFailure(needsRestart::complete);
@@ -153,39 +154,39 @@ class EmptyMemberTest {
 
     @Test
     void added_member_joins_only_with_the_token_of_the_cluster() throws IOException {
-        start(0, list(0));
+        start(0, initialCluster(0));
         send(0, "PUT", "/v1/kv/a", "kept");
-        String both = list(0, 1);
-        assertThat(search(options(1, both, "production")))
+        String both = initialCluster(0, 1);
+        assertThat(findCluster(options(1, both, "production")))
                 .as("before it is added")
                 .isEmpty();
 
         send(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
-        assertThat(search(options(1, both, "staging"))).isEmpty();
+        assertThat(findCluster(options(1, both, "staging"))).isEmpty();
         start(1, both);
         awaitReady(1);
 
         assertThat(send(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("kept");
         stopAll();
-        assertThat(UnusedIdentity.isIn(data(1))).isFalse();
+        assertThat(UnusedIdentity.isIn(dataDirectory(1))).isFalse();
     }
 
     @Test
     void member_with_data_keeps_its_ids_although_another_cluster_lists_it() throws IOException {
-        start(1, list(1));
+        start(1, initialCluster(1));
         send(1, "PUT", "/v1/kv/a", "own");
         stop(1);
-        Files.delete(data(1).resolve(ClusterFile.NAME));
-        start(0, list(0));
+        Files.delete(dataDirectory(1).resolve(ClusterFile.NAME));
+        start(0, initialCluster(0));
         awaitReady(0);
         send(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
 
-        start(1, list(0, 1));
+        start(1, initialCluster(0, 1));
 
         assertThat(send(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("own");
     }
 
-    private static Optional<MemberIdentity> search(ServerConfig options) {
+    private static Optional<MemberIdentity> findCluster(ServerConfig options) {
         return new ClusterSearch(options, Optional.empty()).find().join();
     }
 }

@@ -16,7 +16,7 @@ class HeapSizerTest {
      * Simulates garbage collection cycles of 200 ms, each when the heap reaches its limit. Returns the final limit in
      * MiB, excluding the reserve.
      */
-    private long limitAt(long usedMib, long allocatedMibPerSecond) {
+    private long simulateHeapLimit(long usedMib, long allocatedMibPerSecond) {
         long limit = 2 * usedMib;
         for (int cycle = 0; cycle < 6; cycle++) {
             cycleMillis += 200;
@@ -27,15 +27,15 @@ class HeapSizerTest {
     }
 
     @Test
-    void the_limit_follows_the_allocation_rate_in_both_directions() {
-        assertThat(limitAt(40, 2)).isEqualTo(104);
-        assertThat(limitAt(40, 100)).isBetween(500L, 580L);
-        assertThat(limitAt(40, 1000)).isEqualTo(2048 - RESERVE_MIB);
-        assertThat(limitAt(40, 2)).isEqualTo(104);
+    void heap_limit_grows_and_shrinks_with_the_allocation_rate() {
+        assertThat(simulateHeapLimit(40, 2)).isEqualTo(104);
+        assertThat(simulateHeapLimit(40, 100)).isBetween(500L, 580L);
+        assertThat(simulateHeapLimit(40, 1000)).isEqualTo(2048 - RESERVE_MIB);
+        assertThat(simulateHeapLimit(40, 2)).isEqualTo(104);
     }
 
     @Test
-    void a_large_heap_keeps_room_when_it_is_idle() {
-        assertThat(limitAt(600, 1)).isEqualTo(900);
+    void large_idle_heap_keeps_50_percent_headroom() {
+        assertThat(simulateHeapLimit(600, 1)).isEqualTo(900);
     }
 }

@@ -21,7 +21,8 @@ class LimitsPageTest {
         String page = Files.readString(PAGE);
         assertThat(page).containsSubsequence(START, END);
 
-        String expected = page.substring(0, page.indexOf(START)) + START + tables() + page.substring(page.indexOf(END));
+        String expected =
+                page.substring(0, page.indexOf(START)) + START + renderTables() + page.substring(page.indexOf(END));
         Files.writeString(EXPECTED, expected);
 
         assertThat(PAGE)
@@ -37,17 +38,17 @@ class LimitsPageTest {
                 .doesNotHaveDuplicates();
     }
 
-    private static String tables() {
+    private static String renderTables() {
         StringBuilder tables = new StringBuilder();
         for (LimitGroup group : AllLimits.GROUPS) {
             tables.append("\n## ").append(group.title()).append("\n\n");
             tables.append("| Limit | Maximum | Above the limit | Name |\n|---|---|---|---|\n");
-            group.limits().forEach(limit -> tables.append(row(limit)).append('\n'));
+            group.limits().forEach(limit -> tables.append(renderRow(limit)).append('\n'));
         }
         return tables.append('\n').toString();
     }
 
-    private static String row(Limit limit) {
+    private static String renderRow(Limit limit) {
         String above = limit.remark().isEmpty() ? "Rejected" : limit.remark();
         return "| %s | %s | %s | `%s` |".formatted(limit.description(), limit.maxText(), above, limit.name());
     }

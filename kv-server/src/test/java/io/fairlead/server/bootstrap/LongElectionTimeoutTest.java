@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** etcd allows election timeouts of up to 50 s, for clusters that span continents. */
 class LongElectionTimeoutTest {
     @Test
-    void the_election_timeout_can_exceed_the_default_request_timeout(@TempDir Path directory) {
+    void election_timeout_can_exceed_the_default_request_timeout(@TempDir Path directory) {
         int port = FreePort.next();
         try (Server server = Server.start(Settings.parse(
                 "--data-dir=" + directory,

@@ -41,7 +41,7 @@ class PeriodicFlushTest {
     };
 
     @Test
-    void a_crash_leaves_few_entries_to_replay(@TempDir Path directory) {
+    void crash_leaves_few_entries_to_replay(@TempDir Path directory) {
         KvStateMachine machine = KvStateMachine.open(directory, KvOptions.defaults());
         new PeriodicFlush(machine.store(), worker).start();
 

@@ -87,7 +87,7 @@ class RestartOptionsTest {
     }
 
     @Test
-    void a_file_is_not_replaced_by_a_socket() throws IOException {
+    void file_is_not_replaced_by_a_socket() throws IOException {
         Files.writeString(directory.resolve("a1"), "kept");
 
         assertThatThrownBy(() -> start("a")).hasMessageContaining("is not a socket");

@@ -8,22 +8,23 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a linkage error at startup distinguishes a missing JAR from a native library that cannot be loaded. */
 class StartupResourcesTest {
-    private static StartException after(Throwable failure) {
+    private static StartException startupErrorFor(Throwable failure) {
         return new StartupResources().abort(failure, Path.of("data"));
     }
 
     @Test
-    void a_missing_jar_is_not_called_a_native_library() {
+    void missing_class_is_reported_as_a_class_path_problem() {
         Throwable missing = new NoClassDefFoundError("org/xbill/DNS/Record")
                 .initCause(new ClassNotFoundException("org.xbill.DNS.Record"));
 
-        assertThat(after(missing))
+        assertThat(startupErrorFor(missing))
                 .hasMessageContainingAll("org.xbill.DNS.Record", "class path")
                 .hasMessageNotContaining("native");
     }
 
     @Test
-    void a_native_library_that_may_not_run_leads_to_the_temporary_directory() {
-        assertThat(after(new UnsatisfiedLinkError("failed to map segment"))).hasMessageContaining("java.io.tmpdir");
+    void native_library_error_suggests_changing_the_temporary_directory() {
+        assertThat(startupErrorFor(new UnsatisfiedLinkError("failed to map segment")))
+                .hasMessageContaining("java.io.tmpdir");
     }
 }

@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SystemdNotifierTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "@"})
-    void systemd_hears_that_a_member_is_ready(String sign, @TempDir Path directory) throws Exception {
-        String socket = sign + directory.resolve("notify");
-        CompletableFuture<String> heard = new CompletableFuture<>();
+    void ready_notification_is_sent_to_the_systemd_socket(String prefix, @TempDir Path directory) throws Exception {
+        String socket = prefix + directory.resolve("notify");
+        CompletableFuture<String> received = new CompletableFuture<>();
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         try {
             new Bootstrap()
@@ -37,7 +37,7 @@ class SystemdNotifierTest {
                     .handler(new SimpleChannelInboundHandler<DomainDatagramPacket>() {
                         @Override
                         protected void channelRead0(ChannelHandlerContext context, DomainDatagramPacket packet) {
-                            heard.complete(packet.content().toString(StandardCharsets.UTF_8));
+                            received.complete(packet.content().toString(StandardCharsets.UTF_8));
                         }
                     })
                     .bind(new DomainSocketAddress(socket.replace('@', '\0')))
@@ -45,7 +45,7 @@ class SystemdNotifierTest {
 
             SystemdNotifier.notifyReady(socket);
 
-            assertThat(heard.get(60, TimeUnit.SECONDS)).isEqualTo("READY=1\n");
+            assertThat(received.get(60, TimeUnit.SECONDS)).isEqualTo("READY=1\n");
         } finally {
             var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }

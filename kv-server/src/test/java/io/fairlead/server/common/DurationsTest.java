@@ -73,21 +73,21 @@ class DurationsTest {
     }
 
     @Test
-    void only_parse_accepts_zero_without_a_unit() {
+    void zero_without_a_unit_is_accepted_only_by_the_plain_parse_method() {
         assertThat(Durations.parse("00")).contains(Duration.ZERO);
         assertThat(Durations.parseUnsigned("0")).isEmpty();
         assertThat(Durations.parseSigned("0")).isEmpty();
     }
 
     @Test
-    void only_parse_is_limited_to_a_long_of_nanoseconds() {
+    void nanosecond_overflow_is_rejected_only_by_the_plain_parse_method() {
         assertThat(Durations.parse("9223372036854775807ns")).contains(Duration.ofNanos(Long.MAX_VALUE));
         assertThat(Durations.parse("365000d")).isEmpty();
         assertThat(Durations.parseUnsigned("365000d")).contains(Duration.ofDays(365_000));
     }
 
     @Test
-    void a_very_long_number_is_rejected() {
+    void very_long_number_is_rejected() {
         assertThat(Durations.parse("0." + "1".repeat(1_000_000) + "s")).isEmpty();
     }
 }

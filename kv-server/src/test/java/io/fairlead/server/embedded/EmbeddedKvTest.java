@@ -36,7 +36,7 @@ class EmbeddedKvTest {
     }
 
     @Test
-    void nothing_is_left_behind() throws Exception {
+    void close_releases_threads_ports_and_temporary_files() throws Exception {
         EmbeddedKv.start().close(); // Starts the shared threads that stay for the life of the JVM.
         Set<Thread> threads = threads();
         Path data;
@@ -47,7 +47,7 @@ class EmbeddedKvTest {
             data = kv.members().get(0).dataDirectory();
         }
 
-        awaitNoOthersThan(threads);
+        awaitNoThreadsExcept(threads);
         assertThat(data.getParent()).doesNotExist();
         try (Socket socket = new Socket()) {
             assertThatThrownBy(() -> socket.connect(new InetSocketAddress(endpoint.getHost(), endpoint.getPort())))
@@ -56,30 +56,30 @@ class EmbeddedKvTest {
     }
 
     @Test
-    void a_start_that_fails_leaves_no_thread_behind() throws Exception {
+    void start_that_fails_leaves_no_thread_behind() throws Exception {
         EmbeddedKv.start().close();
         Set<Thread> threads = threads();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(EmbeddedKv.builder().options("--zookeeper-port=" + taken.getLocalPort())::start)
                     .hasMessageContaining("in use");
         }
-        awaitNoOthersThan(threads);
+        awaitNoThreadsExcept(threads);
     }
 
-    private static void awaitNoOthersThan(Set<Thread> threads) {
+    private static void awaitNoThreadsExcept(Set<Thread> threads) {
         Awaitility.await("threads end")
                 .pollInSameThread()
                 .atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> {
-                    Set<Thread> left = threads();
-                    left.removeAll(threads);
-                    left.removeIf(thread -> !thread.isAlive());
-                    assertThat(left).isEmpty();
+                    Set<Thread> remaining = threads();
+                    remaining.removeAll(threads);
+                    remaining.removeIf(thread -> !thread.isAlive());
+                    assertThat(remaining).isEmpty();
                 });
     }
 
     @Test
-    void data_in_a_directory_of_ones_own_is_there_the_next_time() throws Exception {
+    void data_in_a_custom_directory_survives_a_restart() throws Exception {
         EmbeddedKv.Builder builder = EmbeddedKv.builder().directory(directory);
         try (EmbeddedKv kv = builder.start();
                 Client client = Client.builder().endpoints(kv.endpoints()).build()) {
@@ -97,7 +97,7 @@ class EmbeddedKvTest {
     }
 
     @Test
-    void a_wrong_option_is_named() {
+    void unknown_option_is_named_in_the_error() {
         assertThatThrownBy(() -> EmbeddedKv.builder().options("--no-such-thing").start())
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("--no-such-thing");

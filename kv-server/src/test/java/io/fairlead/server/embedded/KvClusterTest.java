@@ -49,20 +49,20 @@ class KvClusterTest {
                 .toString();
     }
 
-    private static EmbeddedMember awaitLeader(EmbeddedKv kv, List<EmbeddedMember> among) {
-        return Awaitility.await("a leader among " + among)
+    private static EmbeddedMember awaitLeader(EmbeddedKv kv, List<EmbeddedMember> candidates) {
+        return Awaitility.await("a leader among " + candidates)
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
-                .until(kv::leader, leader -> leader.filter(among::contains).isPresent())
+                .until(kv::leader, leader -> leader.filter(candidates::contains).isPresent())
                 .orElseThrow();
     }
 
-    private static List<EmbeddedMember> others(EmbeddedKv kv, EmbeddedMember member) {
+    private static List<EmbeddedMember> otherMembers(EmbeddedKv kv, EmbeddedMember member) {
         return kv.members().stream().filter(other -> other != member).toList();
     }
 
     @Test
-    void values_are_there_after_the_leader_was_killed(EmbeddedKv kv) throws Exception {
+    void values_survive_killing_the_leader(EmbeddedKv kv) throws Exception {
         put("hello");
         EmbeddedMember leader = awaitLeader(kv, kv.members());
 
@@ -70,16 +70,16 @@ class KvClusterTest {
 
         assertThat(get()).isEqualTo("hello");
         assertThat(leader.isRunning()).isFalse();
-        awaitLeader(kv, others(kv, leader));
+        awaitLeader(kv, otherMembers(kv, leader));
     }
 
     @Test
-    void a_paused_leader_is_replaced_and_follows_when_it_goes_on(EmbeddedKv kv) throws Exception {
+    void paused_leader_is_replaced_and_rejoins_when_resumed(EmbeddedKv kv) throws Exception {
         EmbeddedMember former = awaitLeader(kv, kv.members());
 
         former.pause();
 
-        EmbeddedMember next = awaitLeader(kv, others(kv, former));
+        EmbeddedMember next = awaitLeader(kv, otherMembers(kv, former));
         former.resume();
         Awaitility.await("the resumed member knows the leader")
                 .atMost(Duration.ofSeconds(60))
@@ -88,22 +88,24 @@ class KvClusterTest {
     }
 
     @Test
-    void a_leader_that_is_cut_off_is_replaced(EmbeddedKv kv) throws Exception {
+    void partitioned_leader_is_replaced(EmbeddedKv kv) throws Exception {
         EmbeddedMember former = awaitLeader(kv, kv.members());
 
         kv.partition(former);
 
-        EmbeddedMember next = awaitLeader(kv, others(kv, former));
-        try (Client there = Client.builder().endpoints(next.endpoint()).build()) {
-            eventually(() ->
-                    there.getKVClient().put(KEY, bytes("from the majority")).get(60, TimeUnit.SECONDS));
+        EmbeddedMember next = awaitLeader(kv, otherMembers(kv, former));
+        try (Client majorityClient = Client.builder().endpoints(next.endpoint()).build()) {
+            eventually(() -> majorityClient
+                    .getKVClient()
+                    .put(KEY, bytes("from the majority"))
+                    .get(60, TimeUnit.SECONDS));
         }
         kv.heal();
         assertThat(get()).isEqualTo("from the majority");
     }
 
     @Test
-    void without_a_majority_nothing_is_written_until_it_is_back(EmbeddedKv kv) throws Exception {
+    void cluster_has_no_leader_without_a_quorum_and_recovers_with_its_data(EmbeddedKv kv) throws Exception {
         put("before");
         kv.members().get(0).kill();
         kv.members().get(1).stop();

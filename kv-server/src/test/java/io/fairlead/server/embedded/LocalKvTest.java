@@ -29,77 +29,78 @@ class LocalKvTest {
     private KvMap<Integer> ages;
 
     @BeforeEach
-    void open(EmbeddedKv kv, TestInfo test) {
+    void openStore(EmbeddedKv kv, TestInfo test) {
         store = kv.members().get(0).store();
         ages = store.map(test.getDisplayName() + "/", NUMBER);
     }
 
-    private static <T> T get(CompletionStage<T> stage) throws Exception {
+    private static <T> T awaitResult(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test
     void values_are_stored_listed_and_removed() throws Exception {
-        long first = get(ages.put("ben", 42));
-        get(ages.put("ann", 7));
+        long first = awaitResult(ages.put("ben", 42));
+        awaitResult(ages.put("ann", 7));
 
-        assertThat(get(ages.get("ben"))).contains(new KvEntry<>("ben", 42, first));
-        assertThat(get(ages.all())).extracting(KvEntry::key).containsExactly("ann", "ben");
-        assertThat(get(ages.remove("ben"))).isTrue();
-        assertThat(get(ages.remove("ben"))).isFalse();
-        assertThat(get(ages.get("ben"))).isEmpty();
+        assertThat(awaitResult(ages.get("ben"))).contains(new KvEntry<>("ben", 42, first));
+        assertThat(awaitResult(ages.all())).extracting(KvEntry::key).containsExactly("ann", "ben");
+        assertThat(awaitResult(ages.remove("ben"))).isTrue();
+        assertThat(awaitResult(ages.remove("ben"))).isFalse();
+        assertThat(awaitResult(ages.get("ben"))).isEmpty();
     }
 
     @Test
-    void of_two_who_change_the_same_value_one_is_told() throws Exception {
-        assertThat(get(ages.putIfAbsent("ann", 7))).isTrue();
-        assertThat(get(ages.putIfAbsent("ann", 8))).isFalse();
-        KvEntry<Integer> read = get(ages.get("ann")).orElseThrow();
+    void conditional_write_fails_if_the_value_has_changed() throws Exception {
+        assertThat(awaitResult(ages.putIfAbsent("ann", 7))).isTrue();
+        assertThat(awaitResult(ages.putIfAbsent("ann", 8))).isFalse();
+        KvEntry<Integer> read = awaitResult(ages.get("ann")).orElseThrow();
 
-        assertThat(get(ages.replace(read, 8))).isTrue();
-        assertThat(get(ages.replace(read, 9))).isFalse();
-        assertThat(get(ages.get("ann")).orElseThrow().value()).isEqualTo(8);
+        assertThat(awaitResult(ages.replace(read, 8))).isTrue();
+        assertThat(awaitResult(ages.replace(read, 9))).isFalse();
+        assertThat(awaitResult(ages.get("ann")).orElseThrow().value()).isEqualTo(8);
     }
 
     @Test
-    void a_watch_hears_of_each_change_behind_what_was_read() throws Exception {
-        long known = get(ages.put("ann", 1));
-        get(ages.put("ann", 2));
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    void watch_delivers_every_change_after_its_start_revision() throws Exception {
+        long known = awaitResult(ages.put("ann", 1));
+        awaitResult(ages.put("ann", 2));
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
         KvWatch watch = ages.watch(known, new KvListener<>() {
             @Override
             public void put(KvEntry<Integer> entry) {
-                heard.add(entry.key() + "=" + entry.value());
+                received.add(entry.key() + "=" + entry.value());
             }
 
             @Override
             public void removed(String key, long revision) {
-                heard.add(key + " is gone");
+                received.add(key + " is gone");
             }
         });
 
-        get(ages.put("ben", 3));
-        get(ages.remove("ann"));
-        assertThat(List.of(take(heard), take(heard), take(heard))).containsExactly("ann=2", "ben=3", "ann is gone");
+        awaitResult(ages.put("ben", 3));
+        awaitResult(ages.remove("ann"));
+        assertThat(List.of(awaitNextEvent(received), awaitNextEvent(received), awaitNextEvent(received)))
+                .containsExactly("ann=2", "ben=3", "ann is gone");
         watch.close();
     }
 
-    private static String take(BlockingQueue<String> queue) throws InterruptedException {
+    private static String awaitNextEvent(BlockingQueue<String> queue) throws InterruptedException {
         return String.valueOf(queue.poll(60, TimeUnit.SECONDS));
     }
 
     @Test
-    void what_has_a_lease_goes_when_that_is_closed() throws Exception {
-        KvLease lease = get(store.lease(Duration.ofMinutes(10)));
-        get(ages.put("ann", 7, lease));
-        assertThat(get(ages.get("ann"))).isPresent();
+    void closing_a_lease_deletes_its_keys() throws Exception {
+        KvLease lease = awaitResult(store.lease(Duration.ofMinutes(10)));
+        awaitResult(ages.put("ann", 7, lease));
+        assertThat(awaitResult(ages.get("ann"))).isPresent();
 
         lease.close();
 
         Awaitility.await("the value is gone")
                 .atMost(Duration.ofSeconds(60))
-                .until(() -> get(ages.get("ann")).isEmpty());
+                .until(() -> awaitResult(ages.get("ann")).isEmpty());
         assertThat(lease.ended()).isDone();
     }
 
@@ -107,7 +108,7 @@ class LocalKvTest {
     void open_lease_is_renewed_repeatedly(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
         HttpTester http = AdapterSupport.http(member);
-        long id = get(store.lease(Duration.ofHours(1))).id();
+        long id = awaitResult(store.lease(Duration.ofHours(1))).id();
         long grantedNanos = System.nanoTime();
 
         // This handle renews as often as for a TTL of 2 s, while the real TTL is too long to expire during a pause.
@@ -128,30 +129,30 @@ class LocalKvTest {
 
     @Test
     @Tag("extended") // A pause longer than the TTL would expire the lease.
-    void a_lease_outlives_its_time_while_the_program_runs() throws Exception {
-        try (KvLease lease = get(store.lease(Duration.ofSeconds(2)))) {
-            get(ages.put("ann", 7, lease));
+    void open_lease_outlives_its_ttl() throws Exception {
+        try (KvLease lease = awaitResult(store.lease(Duration.ofSeconds(2)))) {
+            awaitResult(ages.put("ann", 7, lease));
 
             Awaitility.await("more than twice the TTL has passed")
                     .pollDelay(Duration.ofSeconds(5))
                     .until(() -> true);
 
-            assertThat(get(ages.get("ann"))).isPresent();
+            assertThat(awaitResult(ages.get("ann"))).isPresent();
             assertThat(lease.ended()).isNotDone();
         }
     }
 
     @Test
-    void a_lock_has_one_holder_and_the_next_one_a_greater_number() throws Exception {
-        KvLock first = get(store.lock("report", Duration.ofMinutes(10)));
+    void lock_is_exclusive_and_its_fencing_token_increases() throws Exception {
+        KvLock first = awaitResult(store.lock("report", Duration.ofMinutes(10)));
         CompletableFuture<KvLock> second =
                 store.lock("report", Duration.ofMinutes(10)).toCompletableFuture();
-        get(ages.put("time passes", 1));
+        awaitResult(ages.put("time passes", 1));
         assertThat(second).isNotDone();
 
         first.close();
 
-        try (KvLock next = get(second)) {
+        try (KvLock next = awaitResult(second)) {
             assertThat(next.fence()).isGreaterThan(first.fence());
         }
     }

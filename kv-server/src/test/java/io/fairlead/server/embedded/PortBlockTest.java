@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PortBlockTest {
     @Test
-    void nobody_else_is_given_the_ports_of_a_cluster_whose_members_are_down() throws IOException {
+    void reserved_ports_are_not_handed_out_again_while_unbound() throws IOException {
         try (PortBlock kept = PortBlock.take(36)) {
             for (int i = 0; i < 300; i++) {
                 try (PortBlock other = PortBlock.take(4)) {

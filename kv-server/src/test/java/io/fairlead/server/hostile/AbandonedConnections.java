@@ -8,7 +8,7 @@ import java.util.Deque;
 /** A rolling window of connections whose clients neither finish their requests nor read the responses. */
 final class AbandonedConnections implements AutoCloseable {
     static final int WINDOW = 200;
-    static final Duration PATIENCE = Duration.ofMillis(20);
+    static final Duration TIMEOUT = Duration.ofMillis(20);
 
     private final Deque<RawConnection> open = new ArrayDeque<>();
     private int total;
@@ -18,7 +18,7 @@ final class AbandonedConnections implements AutoCloseable {
         RawConnection connection = new RawConnection(port);
         open.add(connection);
         total++;
-        connection.send(bytes, PATIENCE);
+        connection.send(bytes, TIMEOUT);
         if (open.size() > WINDOW) {
             open.remove().close();
         }

@@ -2,12 +2,12 @@ package io.fairlead.server.hostile;
 
 import static io.fairlead.server.hostile.Payloads.MEGABYTE;
 import static io.fairlead.server.hostile.Payloads.ascii;
-import static io.fairlead.server.hostile.Payloads.field;
 import static io.fairlead.server.hostile.Payloads.filler;
 import static io.fairlead.server.hostile.Payloads.int32;
 import static io.fairlead.server.hostile.Payloads.join;
+import static io.fairlead.server.hostile.Payloads.lengthPrefixed;
+import static io.fairlead.server.hostile.Payloads.protobufField;
 import static io.fairlead.server.hostile.Payloads.repeat;
-import static io.fairlead.server.hostile.Payloads.sized;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -54,12 +54,12 @@ record GrpcRequests(String method, String token) {
     private static Map<String, byte[]> messages() {
         byte[] transaction = new byte[0];
         for (int depth = 0; depth < 2000; depth++) {
-            transaction = field(2, field(4, transaction));
+            transaction = protobufField(2, protobufField(4, transaction));
         }
         Map<String, byte[]> messages = new LinkedHashMap<>();
-        messages.put("large message", field(1, filler(MEGABYTE)));
-        messages.put("oversized message", field(1, filler(3 * MEGABYTE)));
-        messages.put("many elements", repeat(field(2, new byte[0]), 500_000));
+        messages.put("large message", protobufField(1, filler(MEGABYTE)));
+        messages.put("oversized message", protobufField(1, filler(3 * MEGABYTE)));
+        messages.put("many elements", repeat(protobufField(2, new byte[0]), 500_000));
         messages.put("deep messages", transaction);
         messages.put("deep groups", repeat(new byte[] {15 << 3 | 3}, 16_000));
         messages.put("gzip of 2 MB", Payloads.GZIP_2_MB);
@@ -89,7 +89,7 @@ record GrpcRequests(String method, String token) {
     }
 
     /** Returns the status of a call, or OK as soon as it has a response. */
-    Status call(Channel channel, byte[] message, boolean isGzip, Duration patience) {
+    Status call(Channel channel, byte[] message, boolean isGzip, Duration timeout) {
         MethodDescriptor.Marshaller<byte[]> bytes = new MethodDescriptor.Marshaller<>() {
             @Override
             public InputStream stream(byte[] value) {
@@ -101,7 +101,7 @@ record GrpcRequests(String method, String token) {
                 return new byte[0];
             }
         };
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         ClientCall<byte[], byte[]> call = channel.newCall(
                 MethodDescriptor.newBuilder(bytes, bytes)
                         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -135,7 +135,7 @@ record GrpcRequests(String method, String token) {
     }
 
     /** Returns requests that stop in the middle of a message, a frame or a header block. */
-    List<byte[]> unfinished() {
+    List<byte[]> unfinishedRequests() {
         byte[] start = join(PREFACE, frame(HEADERS, END_HEADERS, 1, headers()));
         byte[] data = frame(DATA, 0, 1, filler(16_000));
         return List.of(
@@ -153,13 +153,13 @@ record GrpcRequests(String method, String token) {
     }
 
     /** Returns four concurrent calls with the same message, for a client that never reads the responses. */
-    byte[] unread(byte[] message, boolean endsStream) {
+    byte[] pipelinedRequests(byte[] message, boolean endsStream) {
         byte[] calls = PREFACE;
         for (int stream = 1; stream < 8; stream += 2) {
             calls = join(
                     calls,
                     frame(HEADERS, END_HEADERS, stream, headers()),
-                    frame(DATA, endsStream ? 1 : 0, stream, join(new byte[1], sized(message))));
+                    frame(DATA, endsStream ? 1 : 0, stream, join(new byte[1], lengthPrefixed(message))));
         }
         return calls;
     }

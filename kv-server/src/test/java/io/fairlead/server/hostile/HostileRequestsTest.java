@@ -1,8 +1,8 @@
 package io.fairlead.server.hostile;
 
 import static io.fairlead.server.hostile.Payloads.ascii;
-import static io.fairlead.server.hostile.Payloads.field;
 import static io.fairlead.server.hostile.Payloads.join;
+import static io.fairlead.server.hostile.Payloads.protobufField;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
@@ -50,15 +50,15 @@ class HostileRequestsTest {
     /** etcd returns the ordinary errors of locks and elections as UNKNOWN, which its gateway turns into status 500. */
     private static final Pattern UNKNOWN_IN_ETCD = Pattern.compile("/v3/(lock|election)/.*|v3(lock|election)pb\\..*");
 
-    private static final Duration MOMENT = Duration.ofMillis(300);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int SENDERS = 6;
     private static final String RANGE_JSON =
             "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64("large"), base64("largf"));
     private static final String WATCH_JSON =
             "{\"create_request\":" + RANGE_JSON.replace("}", ",\"start_revision\":1}}");
-    private static final byte[] RANGE = join(field(1, ascii("large")), field(2, ascii("largf")));
-    private static final byte[] WATCH = field(1, join(RANGE, new byte[] {3 << 3, 1}));
+    private static final byte[] RANGE = join(protobufField(1, ascii("large")), protobufField(2, ascii("largf")));
+    private static final byte[] WATCH = protobufField(1, join(RANGE, new byte[] {3 << 3, 1}));
 
     private final int zooKeeperPort = FreePort.next();
     private final int dnsPort = FreePort.next();
@@ -68,7 +68,7 @@ class HostileRequestsTest {
     private final List<ZooKeeperRequests> operations = new ArrayList<>();
     private final Map<String, Integer> outcomes = new ConcurrentSkipListMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
-    private ServerTables tables;
+    private ServerOperations tables;
     private int port;
     private HttpTester http;
     private String token;
@@ -82,16 +82,16 @@ class HostileRequestsTest {
     }
 
     @Test
-    void a_small_member_survives_hostile_variants_of_every_operation(@TempDir Path directory) throws Exception {
+    void small_member_survives_hostile_variants_of_every_operation(@TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
             cluster.setJavaOptions("-XX:+ExitOnOutOfMemoryError");
             cluster.setOptions(options(zooKeeperPort, dnsPort));
             cluster.start(0);
-            tables = ServerTables.read(options(FreePort.next(), FreePort.next()));
+            tables = ServerOperations.read(options(FreePort.next(), FreePort.next()));
             cluster.awaitServing(0);
             port = cluster.clientPort(0);
             http = new HttpTester(port);
-            AdapterSupport.enableUsers(http);
+            AdapterSupport.enableAuthentication(http);
             token = AdapterSupport.token(http, "root");
             storeLargeObjects();
             listOperations();
@@ -99,14 +99,14 @@ class HostileRequestsTest {
             WellBehavedClient client = new WellBehavedClient(port, token);
             client.start();
             try (abandoned) {
-                run(client, "1 complete HTTP", this::sendCompleteHttp);
-                run(client, "2 complete gRPC", this::sendCompleteGrpc);
-                run(client, "3 complete ZooKeeper", this::sendCompleteZooKeeper);
-                run(client, "4 WebSocket", this::sendWebSocket);
-                run(client, "5 unfinished", this::sendUnfinished);
-                run(client, "6 unread", this::sendUnread);
-                run(client, "7 unread large responses", this::sendUnreadLarge);
-                run(client, "8 ZooKeeper burst", this::sendZooKeeperBurst);
+                runPhase(client, "1 complete HTTP", this::sendCompleteHttp);
+                runPhase(client, "2 complete gRPC", this::sendCompleteGrpc);
+                runPhase(client, "3 complete ZooKeeper", this::sendCompleteZooKeeper);
+                runPhase(client, "4 WebSocket", this::sendWebSocket);
+                runPhase(client, "5 unfinished", this::sendUnfinished);
+                runPhase(client, "6 unread", this::sendWithoutReading);
+                runPhase(client, "7 unread large responses", this::requestLargeResponsesWithoutReading);
+                runPhase(client, "8 ZooKeeper burst", this::sendZooKeeperBurst);
             } catch (IOException | RuntimeException e) {
                 faults.add("the member became unreachable: " + e);
             } finally {
@@ -142,8 +142,8 @@ class HostileRequestsTest {
             cluster.restartKilled();
             http = new HttpTester(port);
             token = AdapterSupport.token(http, "root");
-            assertThat(asRoot("GET", "/v1/kv/large?raw", "").length()).isEqualTo(500_000);
-            asRoot("PUT", "/v1/kv/small", "after the restart");
+            assertThat(sendAsRoot("GET", "/v1/kv/large?raw", "").length()).isEqualTo(500_000);
+            sendAsRoot("PUT", "/v1/kv/small", "after the restart");
         }
     }
 
@@ -153,39 +153,39 @@ class HostileRequestsTest {
         };
     }
 
-    private static void run(WellBehavedClient client, String name, Phase phase) throws IOException {
+    private static void runPhase(WellBehavedClient client, String name, Phase phase) throws IOException {
         long start = System.nanoTime();
-        client.enter(name);
+        client.enterPhase(name);
         phase.run();
         System.out.printf("%s: %d ms%n", name, (System.nanoTime() - start) / 1_000_000);
     }
 
     private void storeLargeObjects() throws IOException {
         String value = "a".repeat(500_000);
-        asRoot("PUT", "/v1/kv/large", value);
-        asRoot("PUT", "/v2/keys/large?value=" + "a".repeat(60_000), "");
+        sendAsRoot("PUT", "/v1/kv/large", value);
+        sendAsRoot("PUT", "/v2/keys/large?value=" + "a".repeat(60_000), "");
         for (int i = 0; i < 8; i++) {
-            asRoot("PUT", "/v1/kv/large/" + i, value);
-            asRoot(
+            sendAsRoot("PUT", "/v1/kv/large/" + i, value);
+            sendAsRoot(
                     "POST",
                     "/v3/kv/put",
                     "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64("large" + i), base64(value)));
         }
         for (String name : List.of("large", "large.yml")) {
-            asRoot("PUT", "/config/v1/documents/" + name, "a: " + value);
-            asRoot("PUT", "/config/v1/documents/" + name, "b: " + value);
+            sendAsRoot("PUT", "/config/v1/documents/" + name, "a: " + value);
+            sendAsRoot("PUT", "/config/v1/documents/" + name, "b: " + value);
         }
         for (int i = 0; i < 100; i++) {
-            asRoot(
+            sendAsRoot(
                     "PUT",
                     "/registry/v1/services/large/instances/" + (i == 0 ? "large" : "i" + i),
                     "{\"host\":\"127.0.0.1\",\"port\":%d,\"ttlSeconds\":0,\"metadata\":{\"a\":\"%s\"}}"
                             .formatted(port, "a".repeat(20_000)));
         }
-        exchange(zooKeeperPort, ZooKeeperRequests.createLargeNode());
+        sendAndReadAll(zooKeeperPort, ZooKeeperRequests.createLargeNode());
         try (RawConnection reader = new RawConnection(zooKeeperPort)) {
-            reader.send(new ZooKeeperRequests(OpCode.getData, true).unread(), PATIENCE);
-            assertThat(reader.read(text -> false, PATIENCE)).contains("a".repeat(1000));
+            reader.send(new ZooKeeperRequests(OpCode.getData, true).pipelinedRequests(), TIMEOUT);
+            assertThat(reader.read(text -> false, TIMEOUT)).contains("a".repeat(1000));
         }
     }
 
@@ -209,13 +209,14 @@ class HostileRequestsTest {
     private void sendCompleteHttp() {
         inParallel(routes, route -> {
             boolean mayWait = WAITING.matcher(route.template()).matches();
-            for (Map.Entry<String, byte[]> variant : route.complete().entrySet()) {
+            for (Map.Entry<String, byte[]> variant : route.completeRequests().entrySet()) {
                 try (RawConnection connection = new RawConnection(port)) {
-                    connection.send(variant.getValue(), PATIENCE);
-                    String response = connection.read(HostileRequestsTest::showsOutcome, mayWait ? MOMENT : PATIENCE);
+                    connection.send(variant.getValue(), TIMEOUT);
+                    String response =
+                            connection.read(HostileRequestsTest::isClassifiable, mayWait ? SHORT_TIMEOUT : TIMEOUT);
                     String status =
                             response == null ? "silent" : response.isEmpty() ? "closed" : response.split(" ", 3)[1];
-                    count("HTTP " + status);
+                    countOutcome("HTTP " + status);
                     if (response == null ? !mayWait : isInternalError(route, response)) {
                         faults.add(route + ", " + variant.getKey() + ": " + response);
                     }
@@ -244,7 +245,7 @@ class HostileRequestsTest {
      * Returns whether enough of a response has arrived to classify it. Status 500 needs the body, because the gateway
      * also uses it for ordinary etcd errors.
      */
-    private static boolean showsOutcome(String response) {
+    private static boolean isClassifiable(String response) {
         return response.contains("\r\n\r\n")
                 && !(response.startsWith("HTTP/1.1 500") && response.endsWith("\r\n\r\n") && !response.contains("}"));
     }
@@ -255,8 +256,9 @@ class HostileRequestsTest {
             inParallel(methods, method -> {
                 boolean mayWait = WAITING.matcher(method.method()).matches();
                 GrpcRequests.MESSAGES.forEach((name, message) -> {
-                    Status status = method.call(channel, message, name.startsWith("gzip"), mayWait ? MOMENT : PATIENCE);
-                    count("gRPC " + status.getCode());
+                    Status status =
+                            method.call(channel, message, name.startsWith("gzip"), mayWait ? SHORT_TIMEOUT : TIMEOUT);
+                    countOutcome("gRPC " + status.getCode());
                     if ((status.getCode() == Status.Code.DEADLINE_EXCEEDED && !mayWait)
                             || isInternalError(method, status)) {
                         faults.add(method + ", " + name + ": " + status);
@@ -270,9 +272,10 @@ class HostileRequestsTest {
 
     private void sendCompleteZooKeeper() {
         inParallel(operations, operation -> {
-            for (Map.Entry<String, byte[]> variant : operation.complete().entrySet()) {
-                count("ZooKeeper");
-                if (exchange(zooKeeperPort, variant.getValue()) == null) {
+            for (Map.Entry<String, byte[]> variant :
+                    operation.completeRequests().entrySet()) {
+                countOutcome("ZooKeeper");
+                if (sendAndReadAll(zooKeeperPort, variant.getValue()) == null) {
                     faults.add(operation + ", " + variant.getKey() + ": no response");
                 }
             }
@@ -301,31 +304,31 @@ class HostileRequestsTest {
 
     private void sendUnfinished() throws IOException {
         for (HttpRequests route : routes) {
-            abandon(port, route.unfinished());
+            sendAndAbandon(port, route.unfinishedRequests());
         }
         for (GrpcRequests method : methods) {
-            abandon(port, method.unfinished());
+            sendAndAbandon(port, method.unfinishedRequests());
         }
         // Headers are parsed before the method is known, so testing one method is enough.
         for (int i = 0; i < 20; i++) {
-            abandon(port, methods.get(0).endlessHeaders());
+            sendAndAbandon(port, methods.get(0).endlessHeaders());
         }
         for (ZooKeeperRequests operation : operations) {
-            abandon(zooKeeperPort, operation.unfinished());
+            sendAndAbandon(zooKeeperPort, operation.unfinishedRequests());
             // Send an unfinished DNS query of the maximum size here, because DNS has no list of operations to loop
             // over.
-            abandon(dnsPort, List.of(join(new byte[] {-1, -1}, Payloads.filler(60_000))));
+            sendAndAbandon(dnsPort, List.of(join(new byte[] {-1, -1}, Payloads.filler(60_000))));
         }
     }
 
-    private void sendUnread() throws IOException {
+    private void sendWithoutReading() throws IOException {
         for (HttpRequests route : routes) {
             String body = route.template().endsWith("/kv/range")
                     ? RANGE_JSON
                     : route.template().equals("/v3/watch")
                             ? WATCH_JSON
                             : route.method().equals("GET") ? "" : "{}";
-            abandon(port, List.of(route.unread(body)));
+            sendAndAbandon(port, List.of(route.pipelinedRequests(body)));
         }
         for (GrpcRequests method : methods) {
             byte[] message = method.method().contains("/Range")
@@ -333,12 +336,13 @@ class HostileRequestsTest {
                     : method.method().endsWith("Watch/Watch") ? WATCH : new byte[0];
             boolean isUnary = tables.rpcs().stream()
                     .anyMatch(rpc -> rpc.name().equals(method.method()) && rpc instanceof Rpc.UnaryRpc<?>);
-            abandon(
+            sendAndAbandon(
                     port,
-                    List.of(method.unread(message, isUnary || method.method().contains("/Range"))));
+                    List.of(method.pipelinedRequests(
+                            message, isUnary || method.method().contains("/Range"))));
         }
         for (ZooKeeperRequests operation : operations) {
-            abandon(zooKeeperPort, List.of(operation.unread()));
+            sendAndAbandon(zooKeeperPort, List.of(operation.pipelinedRequests()));
         }
     }
 
@@ -346,21 +350,21 @@ class HostileRequestsTest {
      * Requests the largest responses on as many connections as the test keeps open, and reads none. Together they are
      * several times the heap size.
      */
-    private void sendUnreadLarge() throws IOException {
+    private void requestLargeResponsesWithoutReading() throws IOException {
         List<byte[]> requests = List.of(
-                new HttpRequests("GET", "/v1/kv/{key*}", token).unread(""),
-                new HttpRequests("GET", "/registry/v1/services/{service}", token).unread(""),
-                new HttpRequests("GET", "/v1/health/service/{service}", token).unread(""),
-                new HttpRequests("GET", "/config/v1/documents/{name}", token).unread(""),
-                new HttpRequests("POST", "/v3/kv/range", token).unread(RANGE_JSON),
-                new HttpRequests("POST", "/v3/watch", token).unread(WATCH_JSON),
-                new GrpcRequests("etcdserverpb.KV/Range", token).unread(RANGE, true),
-                new GrpcRequests("etcdserverpb.Watch/Watch", token).unread(WATCH, false));
+                new HttpRequests("GET", "/v1/kv/{key*}", token).pipelinedRequests(""),
+                new HttpRequests("GET", "/registry/v1/services/{service}", token).pipelinedRequests(""),
+                new HttpRequests("GET", "/v1/health/service/{service}", token).pipelinedRequests(""),
+                new HttpRequests("GET", "/config/v1/documents/{name}", token).pipelinedRequests(""),
+                new HttpRequests("POST", "/v3/kv/range", token).pipelinedRequests(RANGE_JSON),
+                new HttpRequests("POST", "/v3/watch", token).pipelinedRequests(WATCH_JSON),
+                new GrpcRequests("etcdserverpb.KV/Range", token).pipelinedRequests(RANGE, true),
+                new GrpcRequests("etcdserverpb.Watch/Watch", token).pipelinedRequests(WATCH, false));
         for (int sent = 0; sent < AbandonedConnections.WINDOW; sent += requests.size() + 1) {
             for (byte[] request : requests) {
-                abandoned.add(port, request).awaitResponse(PATIENCE);
+                abandoned.add(port, request).awaitResponse(TIMEOUT);
             }
-            abandon(zooKeeperPort, List.of(new ZooKeeperRequests(OpCode.getData, true).unread()));
+            sendAndAbandon(zooKeeperPort, List.of(new ZooKeeperRequests(OpCode.getData, true).pipelinedRequests()));
         }
     }
 
@@ -374,19 +378,20 @@ class HostileRequestsTest {
         try {
             for (int i = 0; i <= 300; i++) {
                 sessions.add(new RawConnection(zooKeeperPort));
-                sessions.get(i).send(getData.start(), PATIENCE);
+                sessions.get(i).send(getData.handshake(), TIMEOUT);
             }
             for (RawConnection session : sessions) {
-                session.read(text -> text.length() >= ZooKeeperRequests.START_REPLY_BYTES, PATIENCE);
+                session.read(text -> text.length() >= ZooKeeperRequests.START_REPLY_BYTES, TIMEOUT);
             }
-            List<byte[]> bursts = List.of(getData.reads("/large", 30), getData.reads("/zookeeper", 2000));
+            List<byte[]> bursts =
+                    List.of(getData.pipelinedReads("/large", 30), getData.pipelinedReads("/zookeeper", 2000));
             for (int i = 1; i <= 300; i++) {
-                sessions.get(i).send(bursts.get(i % 2), MOMENT);
+                sessions.get(i).send(bursts.get(i % 2), SHORT_TIMEOUT);
             }
             for (int i = 0; i < 100; i++) {
                 long start = System.nanoTime();
-                sessions.get(0).send(getData.reads("/zookeeper", 1), PATIENCE);
-                String reply = sessions.get(0).read(text -> !text.isEmpty(), PATIENCE);
+                sessions.get(0).send(getData.pipelinedReads("/zookeeper", 1), TIMEOUT);
+                String reply = sessions.get(0).read(text -> !text.isEmpty(), TIMEOUT);
                 long millis = (System.nanoTime() - start) / 1_000_000;
                 if (reply == null || reply.isEmpty() || millis >= 1000) {
                     faults.add("a small ZooKeeper read failed or was late, after " + millis + " ms");
@@ -408,10 +413,10 @@ class HostileRequestsTest {
         }
         for (WebSocketRequests call : calls) {
             for (Map.Entry<String, byte[]> variant : WebSocketRequests.COMPLETE.entrySet()) {
-                try (RawConnection connection = upgrade(call)) {
-                    connection.send(variant.getValue(), PATIENCE);
-                    String response = connection.read(WebSocketRequests::hasCloseFrame, PATIENCE);
-                    count("WebSocket");
+                try (RawConnection connection = upgradeToWebSocket(call)) {
+                    connection.send(variant.getValue(), TIMEOUT);
+                    String response = connection.read(WebSocketRequests::hasCloseFrame, TIMEOUT);
+                    countOutcome("WebSocket");
                     if (response == null || response.contains("internal error")) {
                         faults.add(call + ", " + variant.getKey() + ": " + response);
                     }
@@ -420,16 +425,16 @@ class HostileRequestsTest {
         }
         for (WebSocketRequests call : calls) {
             String unread = call.path().endsWith("watch") ? WATCH_JSON : RANGE_JSON;
-            upgrade(call).send(WebSocketRequests.message(unread), AbandonedConnections.PATIENCE);
+            upgradeToWebSocket(call).send(WebSocketRequests.message(unread), AbandonedConnections.TIMEOUT);
             for (byte[] frames : WebSocketRequests.ABANDONED) {
-                upgrade(call).send(frames, AbandonedConnections.PATIENCE);
+                upgradeToWebSocket(call).send(frames, AbandonedConnections.TIMEOUT);
             }
         }
     }
 
-    private RawConnection upgrade(WebSocketRequests call) throws IOException {
+    private RawConnection upgradeToWebSocket(WebSocketRequests call) throws IOException {
         RawConnection connection = abandoned.add(port, call.handshake());
-        assertThat(connection.read(text -> text.contains("\r\n\r\n"), PATIENCE)).startsWith("HTTP/1.1 101");
+        assertThat(connection.read(text -> text.contains("\r\n\r\n"), TIMEOUT)).startsWith("HTTP/1.1 101");
         return connection;
     }
 
@@ -437,7 +442,7 @@ class HostileRequestsTest {
      * Sends each request on a new connection that is never read. An occasional round trip lets the member catch up
      * before the oldest connections are closed.
      */
-    private void abandon(int target, List<byte[]> requests) throws IOException {
+    private void sendAndAbandon(int target, List<byte[]> requests) throws IOException {
         for (byte[] request : requests) {
             abandoned.add(target, request);
             if (abandoned.total() % 20 == 0) {
@@ -446,20 +451,20 @@ class HostileRequestsTest {
         }
     }
 
-    private static String exchange(int target, byte[] request) throws IOException {
+    private static String sendAndReadAll(int target, byte[] request) throws IOException {
         try (RawConnection connection = new RawConnection(target)) {
-            connection.send(request, PATIENCE);
-            return connection.read(text -> false, PATIENCE);
+            connection.send(request, TIMEOUT);
+            return connection.read(text -> false, TIMEOUT);
         }
     }
 
-    private String asRoot(String method, String path, String body) {
-        HttpTester.Answer answer = http.send(method, path, body, "Authorization", token);
-        assertThat(answer.status()).as(answer::body).isBetween(200, 201);
-        return answer.body();
+    private String sendAsRoot(String method, String path, String body) {
+        HttpTester.HttpResult response = http.send(method, path, body, "Authorization", token);
+        assertThat(response.status()).as(response::body).isBetween(200, 201);
+        return response.body();
     }
 
-    private void count(String outcome) {
+    private void countOutcome(String outcome) {
         outcomes.merge(outcome, 1, Integer::sum);
     }
 

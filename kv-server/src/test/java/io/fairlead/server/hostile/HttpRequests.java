@@ -23,18 +23,18 @@ record HttpRequests(String method, String template, String token) {
     private static final byte[] DEEP_XML = ascii("<a>".repeat(2200) + "</a>".repeat(2200));
 
     /** Returns requests that the member can serve or reject without more input, keyed by description. */
-    Map<String, byte[]> complete() {
+    Map<String, byte[]> completeRequests() {
         String gzip = JSON + "Content-Encoding: gzip\r\n";
         Map<String, byte[]> requests = new LinkedHashMap<>();
         requests.put("large body", request(JSON, LARGE));
         // The gateway counts the messages of a stream as they arrive. Other bodies are refused by their announced
         // length.
         byte[] sent = template.matches("/v3/.*(watch|keepalive|snapshot|observe|stream)") ? OVERSIZED : new byte[0];
-        requests.put("oversized body", join(head("", JSON + length(100 * MEGABYTE)), sent));
-        requests.put("oversized chunk", join(head("", CHUNKED), OVERSIZED_CHUNK));
-        requests.put("oversized URL", head("&a=" + "a".repeat(66_000), ""));
-        requests.put("oversized header", head("", "X-Filler: " + "a".repeat(66_000) + "\r\n"));
-        requests.put("deep filter", head("&filter=" + "(".repeat(8000), length(0)));
+        requests.put("oversized body", join(requestHead("", JSON + contentLengthHeader(100 * MEGABYTE)), sent));
+        requests.put("oversized chunk", join(requestHead("", CHUNKED), OVERSIZED_CHUNK));
+        requests.put("oversized URL", requestHead("&a=" + "a".repeat(66_000), ""));
+        requests.put("oversized header", requestHead("", "X-Filler: " + "a".repeat(66_000) + "\r\n"));
+        requests.put("deep filter", requestHead("&filter=" + "(".repeat(8000), contentLengthHeader(0)));
         requests.put("deep JSON", request(JSON, DEEP_JSON));
         requests.put("deep YAML", request("Content-Type: application/yaml\r\n", DEEP_YAML));
         requests.put("deep XML", request("Content-Type: application/xml\r\n", DEEP_XML));
@@ -43,36 +43,36 @@ record HttpRequests(String method, String template, String token) {
         return requests;
     }
 
-    List<byte[]> unfinished() {
+    List<byte[]> unfinishedRequests() {
         return List.of(
-                join(head("", JSON + length(2 * MEGABYTE)), PART),
-                join(head("", JSON + length(10_000)), ascii("{\"a\":")),
-                join(head("", CHUNKED), ascii("100000\r\n"), PART),
-                ascii(firstLines("") + "X-Filler: " + "a".repeat(60_000)));
+                join(requestHead("", JSON + contentLengthHeader(2 * MEGABYTE)), PART),
+                join(requestHead("", JSON + contentLengthHeader(10_000)), ascii("{\"a\":")),
+                join(requestHead("", CHUNKED), ascii("100000\r\n"), PART),
+                ascii(requestLineAndCommonHeaders("") + "X-Filler: " + "a".repeat(60_000)));
     }
 
     /** Returns four pipelined valid requests. */
-    byte[] unread(String body) {
+    byte[] pipelinedRequests(String body) {
         return repeat(request(JSON, ascii(body)), 4);
     }
 
     private byte[] request(String headers, byte[] body) {
-        return join(head("", headers + length(body.length)), body);
+        return join(requestHead("", headers + contentLengthHeader(body.length)), body);
     }
 
-    private static String length(int bytes) {
+    private static String contentLengthHeader(int bytes) {
         return "Content-Length: " + bytes + "\r\n";
     }
 
-    private byte[] head(String query, String headers) {
-        return ascii(firstLines(query) + headers + "\r\n");
+    private byte[] requestHead(String query, String headers) {
+        return ascii(requestLineAndCommonHeaders(query) + headers + "\r\n");
     }
 
     /**
      * Returns the request line and common headers. Reads target the large test objects; writes target other names, to
      * leave those objects intact.
      */
-    private String firstLines(String query) {
+    private String requestLineAndCommonHeaders(String query) {
         String name = method.equals("GET") ? "large" : "other";
         String path = template.replace("{version}", "1")
                 .replace("{file}", name + "-default.yml")

@@ -33,7 +33,7 @@ final class Payloads {
     }
 
     /** Returns the parts, preceded by their total length. */
-    static byte[] sized(byte[]... parts) {
+    static byte[] lengthPrefixed(byte[]... parts) {
         byte[] all = join(parts);
         return join(int32(all.length), all);
     }
@@ -51,7 +51,7 @@ final class Payloads {
     }
 
     /** Returns a length-delimited protobuf field. */
-    static byte[] field(int number, byte[] value) {
+    static byte[] protobufField(int number, byte[] value) {
         return UnknownFieldSet.newBuilder()
                 .addField(
                         number,

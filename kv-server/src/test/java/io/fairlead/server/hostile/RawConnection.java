@@ -27,7 +27,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Sends as much as the member accepts. */
-    void send(byte[] bytes, Duration patience) throws IOException {
+    void send(byte[] bytes, Duration timeout) throws IOException {
         int offset = 0;
         do {
             try {
@@ -35,15 +35,15 @@ final class RawConnection implements AutoCloseable {
             } catch (IOException closedByMember) {
                 return;
             }
-        } while (offset < bytes.length && await(SelectionKey.OP_WRITE, patience));
+        } while (offset < bytes.length && await(SelectionKey.OP_WRITE, timeout));
     }
 
     /** Reads until {@code isComplete} accepts the text or the connection ends. Returns null on a timeout. */
-    String read(Predicate<String> isComplete, Duration patience) throws IOException {
+    String read(Predicate<String> isComplete, Duration timeout) throws IOException {
         StringBuilder text = new StringBuilder();
         ByteBuffer buffer = ByteBuffer.allocate(16 << 10);
         while (!isComplete.test(text.toString()) && text.length() < 64 << 10) {
-            if (!awaitResponse(patience)) {
+            if (!awaitResponse(timeout)) {
                 return null;
             }
             try {
@@ -59,14 +59,14 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Waits until there is something to read, without reading it. */
-    boolean awaitResponse(Duration patience) throws IOException {
-        return await(SelectionKey.OP_READ, patience);
+    boolean awaitResponse(Duration timeout) throws IOException {
+        return await(SelectionKey.OP_READ, timeout);
     }
 
-    private boolean await(int operation, Duration patience) throws IOException {
+    private boolean await(int operation, Duration timeout) throws IOException {
         try (Selector selector = Selector.open()) {
             channel.register(selector, operation);
-            return selector.select(patience.toMillis()) > 0;
+            return selector.select(timeout.toMillis()) > 0;
         }
     }
 

@@ -1,8 +1,8 @@
 package io.fairlead.server.hostile;
 
 import static io.fairlead.server.hostile.Payloads.ascii;
-import static io.fairlead.server.hostile.Payloads.field;
 import static io.fairlead.server.hostile.Payloads.join;
+import static io.fairlead.server.hostile.Payloads.protobufField;
 
 import io.fairlead.server.HttpTester;
 import io.grpc.ManagedChannel;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /** Puts and gets a small value over HTTP and gRPC every 50 ms on its own thread, and records latencies and failures. */
 final class WellBehavedClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     final List<String> failures = new CopyOnWriteArrayList<>();
     final Map<String, Long> slowestMillisByPhase = new ConcurrentSkipListMap<>();
@@ -33,20 +33,20 @@ final class WellBehavedClient {
     private volatile String phase = "warm-up";
 
     WellBehavedClient(int port, String token) {
-        this.http = new HttpTester(port, PATIENCE);
+        this.http = new HttpTester(port, TIMEOUT);
         this.channel = GrpcRequests.channel(port);
         this.token = token;
     }
 
     void start() {
         for (int i = 0; i < 10; i++) {
-            round();
+            sendRequests();
         }
         slowestMillisByPhase.clear();
-        var unused = thread.scheduleWithFixedDelay(this::round, 50, 50, TimeUnit.MILLISECONDS);
+        var unused = thread.scheduleWithFixedDelay(this::sendRequests, 50, 50, TimeUnit.MILLISECONDS);
     }
 
-    void enter(String newPhase) {
+    void enterPhase(String newPhase) {
         phase = newPhase;
     }
 
@@ -58,21 +58,21 @@ final class WellBehavedClient {
         channel.shutdownNow();
     }
 
-    private void round() {
-        byte[] key = field(1, ascii("small"));
-        measure("HTTP put", () -> overHttp("PUT", "value"));
-        measure("HTTP get", () -> overHttp("GET", ""));
-        measure("gRPC put", () -> overGrpc("Put", join(key, field(2, ascii("value")))));
-        measure("gRPC get", () -> overGrpc("Range", key));
+    private void sendRequests() {
+        byte[] key = protobufField(1, ascii("small"));
+        measure("HTTP put", () -> sendHttp("PUT", "value"));
+        measure("HTTP get", () -> sendHttp("GET", ""));
+        measure("gRPC put", () -> sendGrpc("Put", join(key, protobufField(2, ascii("value")))));
+        measure("gRPC get", () -> sendGrpc("Range", key));
     }
 
-    private String overHttp(String method, String body) {
-        HttpTester.Answer answer = http.send(method, "/v1/kv/small", body, "Authorization", token);
-        return answer.status() == 200 ? "" : answer.status() + " " + answer.body();
+    private String sendHttp(String method, String body) {
+        HttpTester.HttpResult response = http.send(method, "/v1/kv/small", body, "Authorization", token);
+        return response.status() == 200 ? "" : response.status() + " " + response.body();
     }
 
-    private String overGrpc(String method, byte[] message) {
-        Status status = new GrpcRequests("etcdserverpb.KV/" + method, token).call(channel, message, false, PATIENCE);
+    private String sendGrpc(String method, byte[] message) {
+        Status status = new GrpcRequests("etcdserverpb.KV/" + method, token).call(channel, message, false, TIMEOUT);
         return status.isOk() ? "" : status.getCode() + " " + status.getDescription();
     }
 
@@ -81,7 +81,7 @@ final class WellBehavedClient {
      * on success.
      */
     private void measure(String name, Supplier<String> request) {
-        String during = phase;
+        String currentPhase = phase;
         long start = System.nanoTime();
         String error;
         try {
@@ -89,10 +89,10 @@ final class WellBehavedClient {
         } catch (RuntimeException e) {
             error = e.toString();
         }
-        slowestMillisByPhase.merge(during, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), Math::max);
+        slowestMillisByPhase.merge(currentPhase, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), Math::max);
         requests.incrementAndGet();
         if (!error.isEmpty()) {
-            failures.add(name + " during " + during + ": " + error);
+            failures.add(name + " during " + currentPhase + ": " + error);
         }
     }
 }

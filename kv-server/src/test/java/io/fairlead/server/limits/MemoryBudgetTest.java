@@ -23,7 +23,7 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void a_cache_drops_its_oldest_entry_and_gives_way_to_responses() {
+    void cache_evicts_its_oldest_entry_and_frees_memory_for_responses() {
         BudgetedCache<String, String> cache = new BudgetedCache<>(budget);
         cache.put("old", "a", 10 * MIB);
         cache.put("new", "b", 10 * MIB);

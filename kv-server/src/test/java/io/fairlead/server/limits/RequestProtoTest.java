@@ -16,7 +16,7 @@ class RequestProtoTest {
         return RequestProto.parse(TxnRequest.getDefaultInstance(), bytes, 0, bytes.length, 100);
     }
 
-    private static TxnRequest nested(int count, TxnRequest inner) {
+    private static TxnRequest nestedTxn(int count, TxnRequest inner) {
         return TxnRequest.newBuilder()
                 .addAllSuccess(Collections.nCopies(
                         count, RequestOp.newBuilder().setRequestTxn(inner).build()))
@@ -25,18 +25,18 @@ class RequestProtoTest {
 
     @Test
     void fields_are_counted_at_all_levels() throws Exception {
-        TxnRequest allowed = nested(5, nested(9, TxnRequest.getDefaultInstance()));
+        TxnRequest allowed = nestedTxn(5, nestedTxn(9, TxnRequest.getDefaultInstance()));
         assertThat(parse(allowed.toByteArray())).isEqualTo(allowed);
 
-        assertThatThrownBy(() -> parse(
-                        nested(5, nested(10, TxnRequest.getDefaultInstance())).toByteArray()))
+        assertThatThrownBy(() -> parse(nestedTxn(5, nestedTxn(10, TxnRequest.getDefaultInstance()))
+                        .toByteArray()))
                 .isInstanceOf(LimitExceededException.class)
                 .hasMessageContaining("protobuf_fields");
     }
 
     @Test
-    void a_value_is_one_field_whatever_it_contains() throws Exception {
-        ByteString value = nested(1000, TxnRequest.getDefaultInstance()).toByteString();
+    void bytes_value_counts_as_one_field_regardless_of_content() throws Exception {
+        ByteString value = nestedTxn(1000, TxnRequest.getDefaultInstance()).toByteString();
         TxnRequest put = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder().setValue(value)))

@@ -13,19 +13,19 @@ class RetainedVersionsTest {
     private final RetainedVersions versions = new RetainedVersions(budget);
     private final List<String> disconnected = new ArrayList<>();
 
-    private RetainedVersions.Hold hold(String client) {
+    private RetainedVersions.Hold holdCurrentVersion(String client) {
         return versions.current().hold(() -> disconnected.add(client));
     }
 
     @Test
-    void a_version_is_charged_once_for_what_the_next_retained_version_does_not_share() {
+    void retained_version_is_charged_once_and_only_for_unshared_bytes() {
         versions.advance(800, 0, 0);
-        RetainedVersions.Hold first = hold("a");
-        RetainedVersions.Hold same = hold("b");
+        RetainedVersions.Hold first = holdCurrentVersion("a");
+        RetainedVersions.Hold same = holdCurrentVersion("b");
         assertThat(budget.bytes(Use.RESPONSES)).isZero();
 
         versions.advance(800, 100, 0);
-        RetainedVersions.Hold second = hold("c");
+        RetainedVersions.Hold second = holdCurrentVersion("c");
         versions.advance(800, 50, 0);
         assertThat(budget.bytes(Use.RESPONSES)).isEqualTo(150);
 
@@ -41,9 +41,9 @@ class RetainedVersionsTest {
     @Test
     void only_the_slow_reader_is_disconnected_when_old_versions_exceed_the_budget() {
         versions.advance(600, 0, 0);
-        hold("slow");
+        holdCurrentVersion("slow");
         versions.advance(600, 600, 0);
-        hold("recent");
+        holdCurrentVersion("recent");
         nanos += 1_000_000_000;
 
         versions.advance(600, 600, 0);

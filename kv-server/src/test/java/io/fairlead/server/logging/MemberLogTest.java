@@ -16,24 +16,24 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the example Logback file is equivalent to the built-in logging configuration. */
 class MemberLogTest {
-    private final LoggerContext built = new LoggerContext();
-    private final LoggerContext read = new LoggerContext();
+    private final LoggerContext builtIn = new LoggerContext();
+    private final LoggerContext fromFile = new LoggerContext();
 
     MemberLogTest() throws Exception {
-        MemberLog.setUp(built);
+        MemberLog.setUp(builtIn);
         JoranConfigurator reader = new JoranConfigurator();
-        reader.setContext(read);
+        reader.setContext(fromFile);
         reader.doConfigure(Path.of("dist/src/dist/conf/logback-example.xml")
                 .toAbsolutePath()
                 .toString());
     }
 
     @Test
-    void the_example_file_says_what_holds_without_it() {
-        assertThat(levels(built)).isEqualTo(levels(read)).contains("io.vertx=WARN", "ROOT=INFO");
+    void example_file_matches_the_default_logging_configuration() {
+        assertThat(levels(builtIn)).isEqualTo(levels(fromFile)).contains("io.vertx=WARN", "ROOT=INFO");
         KnownNames.registerMember(0x1234_5678_9abc_def0L, "n1");
-        assertThat(line(built))
-                .isEqualTo(line(read))
+        assertThat(formatSampleLine(builtIn))
+                .isEqualTo(formatSampleLine(fromFile))
                 .matches("2026-\\S+ WARN  Events peer unreachable: 123456789abcdef0\\(n1\\)\n");
     }
 
@@ -44,7 +44,7 @@ class MemberLogTest {
                 .toList();
     }
 
-    private static String line(LoggerContext context) {
+    private static String formatSampleLine(LoggerContext context) {
         Logger logger = context.getLogger("io.fairlead.raft.Events");
         LoggingEvent event = new LoggingEvent(
                 "", logger, Level.WARN, "peer unreachable: {}", null, new Object[] {"123456789abcdef0"});

@@ -14,7 +14,7 @@ class NamesTest {
     }
 
     @Test
-    void members_are_called_by_name_however_the_id_is_written() {
+    void member_name_is_appended_to_decimal_and_hex_ids() {
         String name = "fd422379fda50e48(n1)";
         assertThat(Names.named("leader=" + MEMBER + " term=5")).isEqualTo("leader=" + name + " term=5");
         assertThat(Names.named("member " + Long.toUnsignedString(MEMBER))).isEqualTo("member " + name);
@@ -23,17 +23,17 @@ class NamesTest {
     }
 
     @Test
-    void unknown_members_have_the_ids_that_clients_show() {
+    void unknown_member_id_is_shown_in_hex() {
         assertThat(Names.named("peer=-8111111111111111111")).isEqualTo("peer=8f6f8b6b407f8e39");
     }
 
     @Test
-    void groups_are_explained() {
+    void group_name_is_appended_to_known_group_ids() {
         assertThat(Names.named("group=71 role=LEADER group=72")).isEqualTo("group=71(keys) role=LEADER group=72");
     }
 
     @Test
-    void everything_else_stays_as_it_is() {
+    void other_numbers_in_log_lines_are_unchanged() {
         String line =
                 "took snapshot=1f00aa11bb22cc33 index=123456789 bytes=1234567890123 in /data/8111111111111111111/x";
         assertThat(Names.named(line)).isEqualTo(line);

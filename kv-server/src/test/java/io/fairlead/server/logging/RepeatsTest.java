@@ -15,32 +15,32 @@ import org.junit.jupiter.api.Test;
 class RepeatsTest {
     private final LoggerContext context = new LoggerContext();
     private final Logger logger = context.getLogger("test");
-    private final ListAppender<ILoggingEvent> shown = new ListAppender<>();
+    private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
     private final Repeats repeats = new Repeats();
 
     RepeatsTest() {
-        shown.start();
+        appender.start();
         repeats.setContext(context);
-        repeats.addAppender(shown);
+        repeats.addAppender(appender);
         repeats.start();
     }
 
-    private void say(long atMillis, Level level, String message) {
+    private void log(long atMillis, Level level, String message) {
         LoggingEvent event = new LoggingEvent("", logger, level, message, null, null);
         event.setTimeStamp(atMillis);
         repeats.doAppend(event);
     }
 
     private List<String> lines() {
-        return shown.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     @Test
-    void lines_that_differ_in_counts_only_are_held_back_and_summed_up() {
+    void messages_that_differ_only_in_numbers_are_suppressed_and_summarized() {
         for (int i = 1; i <= 100; i++) {
-            say(i * 100L, Level.INFO, "no leader for " + i + " ms");
+            log(i * 100L, Level.INFO, "no leader for " + i + " ms");
         }
-        say(70_000, Level.INFO, "something else");
+        log(70_000, Level.INFO, "something else");
 
         assertThat(lines())
                 .containsExactly(
@@ -52,17 +52,17 @@ class RepeatsTest {
     }
 
     @Test
-    void members_are_told_apart() {
+    void messages_about_different_members_are_not_suppressed() {
         for (int member = 0; member < 10; member++) {
-            say(member, Level.WARN, "peer unreachable: peer=fd422379fda50e4" + member);
+            log(member, Level.WARN, "peer unreachable: peer=fd422379fda50e4" + member);
         }
         assertThat(lines()).hasSize(10);
     }
 
     @Test
-    void whoever_asks_for_details_gets_all_of_them() {
+    void debug_messages_are_never_suppressed() {
         for (int i = 0; i < 10; i++) {
-            say(i, Level.DEBUG, "the same");
+            log(i, Level.DEBUG, "the same");
         }
         assertThat(lines()).hasSize(10);
     }

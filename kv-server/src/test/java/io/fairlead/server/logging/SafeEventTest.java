@@ -42,19 +42,19 @@ class SafeEventTest {
         logger.addAppender(repeats);
     }
 
-    private String text() {
+    private String loggedText() {
         return new String(MemberLog.consoleEncoder(context).encode(written.list.get(0)), UTF_8);
     }
 
-    private String json() {
+    private String loggedJson() {
         return new String(new JsonLogEncoder().encode(written.list.get(0)), UTF_8);
     }
 
     @Test
-    void a_long_argument_is_truncated_and_later_ones_are_kept() {
+    void long_argument_is_truncated_and_later_ones_are_kept() {
         logger.warn("key={} keys={} cause={}", HUGE, Collections.nCopies(10_000, HUGE), "why");
 
-        assertThat(text())
+        assertThat(loggedText())
                 .hasSizeLessThan(4200)
                 .contains("xxx...[truncated] keys=[xxx")
                 .endsWith("cause=why\n");
@@ -67,13 +67,14 @@ class SafeEventTest {
 
         logger.error("key={}", CONTROLS + "é中", failure);
 
-        assertThat(text()).contains("key=" + ESCAPED + "é中", "IOException: a" + ESCAPED, "b" + ESCAPED, "c" + ESCAPED);
-        assertThat(Json.MAPPER.readTree(json()).get("stacktrace").asText())
+        assertThat(loggedText())
+                .contains("key=" + ESCAPED + "é中", "IOException: a" + ESCAPED, "b" + ESCAPED, "c" + ESCAPED);
+        assertThat(Json.MAPPER.readTree(loggedJson()).get("stacktrace").asText())
                 .contains("b" + ESCAPED, "\n\tat io.fairlead");
     }
 
     @Test
-    void a_stack_trace_is_bounded() {
+    void stack_trace_is_bounded() {
         Exception failure = new IOException(HUGE);
         for (int i = 0; i < 50; i++) {
             failure = new IOException(HUGE, failure);
@@ -82,7 +83,7 @@ class SafeEventTest {
 
         logger.error(HUGE, failure);
 
-        assertThat(json()).hasSizeLessThan(40_000);
+        assertThat(loggedJson()).hasSizeLessThan(40_000);
     }
 
     @ParameterizedTest
@@ -113,14 +114,14 @@ class SafeEventTest {
     void credentials_are_redacted(String text) {
         logger.debug("failed: {}", text, new IOException(new IOException(text)));
 
-        assertThat(text()).doesNotContain("S3", "CRET").contains("[redacted]");
+        assertThat(loggedText()).doesNotContain("S3", "CRET").contains("[redacted]");
     }
 
     @Test
-    void a_password_is_not_revealed_by_truncating_its_url() {
+    void password_is_not_revealed_by_truncating_its_url() {
         logger.warn("{}", "x".repeat(1460) + " http://user:S3CRET" + HUGE + "@host");
 
-        assertThat(text()).doesNotContain("S3CRET");
+        assertThat(loggedText()).doesNotContain("S3CRET");
     }
 
     @ParameterizedTest
@@ -137,7 +138,7 @@ class SafeEventTest {
     void ordinary_messages_are_unchanged(String text) {
         logger.info(text);
 
-        assertThat(text()).endsWith(" " + text + "\n");
+        assertThat(loggedText()).endsWith(" " + text + "\n");
     }
 
     @ParameterizedTest
@@ -158,7 +159,7 @@ class SafeEventTest {
     }
 
     @Test
-    void a_custom_configuration_is_covered_also_after_it_is_reloaded() {
+    void redaction_applies_to_a_custom_configuration_after_a_reload() {
         SafeEventFilter.install(context);
         context.reset();
         written.start();
@@ -174,7 +175,7 @@ class SafeEventTest {
     }
 
     @Test
-    void a_former_logger_name_applies_unless_the_current_one_is_configured() {
+    void former_logger_name_applies_unless_the_current_one_is_configured() {
         SafeEventFilter.install(context);
         context.getLogger("io.fairlead.server").setLevel(Level.INFO);
         context.getLogger("io.fairlead.server").addAppender(written);

@@ -13,17 +13,17 @@ class FeatureLevelPollTest {
 
     private final FeatureLevelPoll poll = new FeatureLevelPoll(RUN);
 
-    private void publish(long member, int level, boolean asks, long run) {
+    private void publish(long member, int level, boolean startsPoll, long run) {
         poll.add(PublishMemberRequest.newBuilder()
                 .setMember(Member.newBuilder().setID(member))
                 .setFeatureLevel(level)
-                .setAsks(asks)
+                .setAsks(startsPoll)
                 .setRun(run)
                 .build());
     }
 
     @Test
-    void a_member_that_has_not_responded_counts_as_the_oldest() {
+    void feature_level_is_zero_until_all_members_have_responded() {
         publish(1, 3, true, RUN);
         publish(2, 2, false, 5);
         assertThat(poll.lowest(MEMBERS)).isZero();
@@ -42,7 +42,7 @@ class FeatureLevelPollTest {
     }
 
     @Test
-    void a_member_that_was_rolled_back_no_longer_counts_with_its_former_level() {
+    void member_that_was_rolled_back_no_longer_counts_with_its_former_level() {
         publish(1, 2, true, RUN);
         publish(2, 2, false, 5);
 

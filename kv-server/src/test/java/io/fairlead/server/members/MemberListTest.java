@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class MemberListTest {
     /** The cluster has no quorum, so the member cannot publish its name and URLs through the log. */
     @Test
-    void a_member_lists_its_own_name_and_client_urls_before_it_has_published_them() throws IOException {
+    void member_lists_its_own_name_and_client_urls_before_it_has_published_them() throws IOException {
         String peer = "http://127.0.0.1:" + FreePort.next();
         try (TestMember first = new TestMember(
                 "--name=first",

@@ -33,19 +33,19 @@ class MembersTest {
     private Path directory;
 
     /** Writes consecutive numbers in the background, with retries, until it is closed. */
-    private static final class Counter implements AutoCloseable {
+    private static final class BackgroundWriter implements AutoCloseable {
         private final Client client;
-        private final AtomicBoolean ends = new AtomicBoolean();
+        private final AtomicBoolean isStopped = new AtomicBoolean();
         private final AtomicLong acknowledged = new AtomicLong();
-        private final Thread thread = new Thread(this::count, "counter");
+        private final Thread thread = new Thread(this::writeUntilStopped, "counter");
 
-        Counter(Client client) {
+        BackgroundWriter(Client client) {
             this.client = client;
             thread.start();
         }
 
-        private void count() {
-            for (long next = 1; !ends.get(); ) {
+        private void writeUntilStopped() {
+            for (long next = 1; !isStopped.get(); ) {
                 try {
                     client.getKVClient()
                             .put(bytes("count/" + next), bytes(Long.toString(next)))
@@ -65,8 +65,8 @@ class MembersTest {
             await().atMost(Duration.ofSeconds(30)).until(() -> acknowledged.get() > before + 10);
         }
 
-        long end() throws InterruptedException {
-            ends.set(true);
+        long stop() throws InterruptedException {
+            isStopped.set(true);
             thread.join();
             return acknowledged.get();
         }
@@ -87,7 +87,7 @@ class MembersTest {
         return ids;
     }
 
-    private static void grow(ProcessCluster cluster, Client client, int member, int... all) throws Exception {
+    private static void addMember(ProcessCluster cluster, Client client, int member, int... all) throws Exception {
         client.getClusterClient()
                 .addMember(List.of(URI.create(cluster.peerUrl(member))))
                 .get(30, TimeUnit.SECONDS);
@@ -96,21 +96,21 @@ class MembersTest {
     }
 
     @Test
-    void a_cluster_grows_from_one_to_five_and_shrinks_under_load() throws Exception {
+    void cluster_grows_from_one_to_five_and_shrinks_under_load() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 5)) {
             cluster.start(0, 0);
             cluster.awaitServing(0);
             try (Client client = cluster.client();
-                    Counter counter = new Counter(cluster.client())) {
-                grow(cluster, client, 1, 0, 1);
-                grow(cluster, client, 2, 0, 1, 2);
-                counter.awaitProgress();
-                grow(cluster, client, 3, 0, 1, 2, 3);
-                grow(cluster, client, 4, 0, 1, 2, 3, 4);
+                    BackgroundWriter writer = new BackgroundWriter(cluster.client())) {
+                addMember(cluster, client, 1, 0, 1);
+                addMember(cluster, client, 2, 0, 1, 2);
+                writer.awaitProgress();
+                addMember(cluster, client, 3, 0, 1, 2, 3);
+                addMember(cluster, client, 4, 0, 1, 2, 3, 4);
                 await().atMost(Duration.ofSeconds(30))
                         .untilAsserted(
                                 () -> assertThat(idsByName(client)).containsOnlyKeys("n0", "n1", "n2", "n3", "n4"));
-                counter.awaitProgress();
+                writer.awaitProgress();
 
                 Map<String, Long> ids = idsByName(client);
                 for (int member : new int[] {cluster.leader(), 4, 3, 2, 1, 0}) {
@@ -120,11 +120,11 @@ class MembersTest {
                         assertThat(cluster.awaitExit(member)).isZero();
                         assertThat(Files.readString(cluster.logFile(member)))
                                 .contains("permanently removed from the cluster");
-                        counter.awaitProgress();
+                        writer.awaitProgress();
                     }
                 }
 
-                long last = counter.end();
+                long last = writer.stop();
                 assertThat(idsByName(client)).containsOnlyKeys(ids.keySet());
                 assertThat(client.getKVClient()
                                 .get(
@@ -141,7 +141,7 @@ class MembersTest {
     }
 
     @Test
-    void one_that_was_removed_does_not_come_back_and_one_that_was_never_added_is_told_how() throws Exception {
+    void removed_or_never_added_member_exits_with_an_explanation() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 4)) {
             for (int member = 0; member < 3; member++) {
                 cluster.start(member, 0, 1, 2);
@@ -172,7 +172,7 @@ class MembersTest {
         }
     }
 
-    private static void replace(ProcessCluster cluster, int member) throws Exception {
+    private static void replaceMember(ProcessCluster cluster, int member) throws Exception {
         try (Client client = cluster.client(0)) {
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(idsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
@@ -180,8 +180,8 @@ class MembersTest {
             client.getClusterClient()
                     .removeMember(idsByName(client).getOrDefault("n" + member, 0L))
                     .get(30, TimeUnit.SECONDS);
-            TestMember.delete(cluster.dataDirectory(member));
-            grow(cluster, client, member, 0, 1, 2);
+            TestMember.deleteRecursively(cluster.dataDirectory(member));
+            addMember(cluster, client, member, 0, 1, 2);
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(idsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
         }
@@ -191,12 +191,12 @@ class MembersTest {
      * A replaced member's address now belongs to its replacement, which would reject connections meant for the old ID.
      */
     @Test
-    void nobody_looks_for_those_that_were_replaced() throws Exception {
+    void restarted_member_does_not_connect_to_replaced_members() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             // Replace twice, to remove both an initial member and one that was added later.
             for (int times = 0; times < 2; times++) {
-                replace(cluster, 2);
+                replaceMember(cluster, 2);
             }
 
             cluster.kill(0);
@@ -211,10 +211,10 @@ class MembersTest {
 
     /** The member's ID cannot be derived from its options, and the log that records the ID is unreadable. */
     @Test
-    void one_that_was_added_later_is_refilled_when_its_log_is_damaged() throws Exception {
+    void added_member_resynchronizes_when_its_log_is_corrupt() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
-            replace(cluster, 2);
+            replaceMember(cluster, 2);
             try (Client client = cluster.client(2)) {
                 for (int i = 0; i < 20; i++) {
                     client.getKVClient()

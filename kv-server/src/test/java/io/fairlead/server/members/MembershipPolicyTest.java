@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MembershipPolicyTest {
     @ParameterizedTest
     @CsvSource({"1, 1, true", "2, 2, true", "3, 2, false", "4, 3, true", "5, 4, true", "5, 3, false"})
-    void adding_needs_a_majority_without_the_new_member_only_with_a_health_interval(
+    void quorum_check_for_adding_a_member_applies_only_with_a_health_interval(
             int voters, int healthy, boolean isAccepted) {
         Voters state = new Voters(voters, ids(voters), ids(healthy));
 
@@ -48,7 +48,7 @@ class MembershipPolicyTest {
 
     @ParameterizedTest
     @CsvSource({"3, true", "1, false"})
-    void a_running_voter_has_started_before_its_name_is_published(int running, boolean isAccepted) {
+    void running_voter_counts_as_started_before_its_name_is_published(int running, boolean isAccepted) {
         List<Member> members = List.of(
                 Member.newBuilder().setID(1).setName("n1").build(),
                 Member.newBuilder().setID(2).build(),

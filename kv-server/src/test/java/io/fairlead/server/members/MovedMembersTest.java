@@ -26,7 +26,7 @@ class MovedMembersTest {
         }
     }
 
-    private static long count(ProcessCluster cluster, int member, String key) throws Exception {
+    private static long countKeys(ProcessCluster cluster, int member, String key) throws Exception {
         try (Client client = cluster.client(member)) {
             return client.getKVClient()
                     .get(bytes(key))
@@ -36,26 +36,26 @@ class MovedMembersTest {
     }
 
     @Test
-    void a_single_member_goes_on_at_another_address_and_at_a_third() throws Exception {
+    void single_member_keeps_its_data_across_address_changes() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
             cluster.startAll();
             for (String key : List.of("a", "b")) {
                 put(cluster, 0, key);
                 cluster.kill(0);
-                cluster.move(0);
+                cluster.changePeerPort(0);
                 cluster.startAll();
-                assertThat(count(cluster, 0, key)).isEqualTo(1);
+                assertThat(countKeys(cluster, 0, key)).isEqualTo(1);
             }
         }
     }
 
     @Test
-    void the_others_find_one_that_has_moved_and_all_find_each_other_when_all_have() throws Exception {
+    void members_reconnect_after_one_or_all_addresses_change() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             put(cluster, 0, "a");
             cluster.kill(0);
-            cluster.move(0);
+            cluster.changePeerPort(0);
             cluster.start(0);
             cluster.kill(1); // The quorum now requires the member whose address changed.
             cluster.awaitServing(0);
@@ -65,25 +65,25 @@ class MovedMembersTest {
             cluster.kill(2);
 
             for (int member = 0; member < 3; member++) {
-                cluster.move(member);
+                cluster.changePeerPort(member);
             }
             cluster.startAll();
 
-            assertThat(count(cluster, 1, "a")).isEqualTo(1);
-            assertThat(count(cluster, 1, "b")).isEqualTo(1);
+            assertThat(countKeys(cluster, 1, "a")).isEqualTo(1);
+            assertThat(countKeys(cluster, 1, "b")).isEqualTo(1);
         }
     }
 
     /** A restarted pod or container keeps its host name but gets a new IP address. */
     @Test
     @EnabledOnOs(OS.LINUX) // Other operating systems have only one loopback address by default.
-    void the_others_find_one_whose_name_leads_elsewhere() throws Exception {
+    void peers_reconnect_when_a_host_name_resolves_to_a_new_address() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
-            cluster.useNames();
+            cluster.useHostNames();
             cluster.startAll();
             put(cluster, 0, "a");
             cluster.kill(0);
-            cluster.readdress(0, "127.0.0.2");
+            cluster.changeAddress(0, "127.0.0.2");
             cluster.start(0);
             cluster.kill(1); // The quorum now requires the member whose address changed.
             cluster.awaitServing(0);
@@ -91,7 +91,7 @@ class MovedMembersTest {
 
             put(cluster, 2, "b");
 
-            assertThat(count(cluster, 0, "b")).isEqualTo(1);
+            assertThat(countKeys(cluster, 0, "b")).isEqualTo(1);
         }
     }
 }

@@ -42,7 +42,7 @@ class PeerHttpHandlerTest {
     }
 
     @Test
-    void a_request_with_too_long_headers_is_rejected() {
+    void request_with_too_long_headers_is_rejected() {
         send("GET /version HTTP/1.1\r\nA: " + "a".repeat(10_000));
 
         ByteBuf response = channel.readOutbound();
@@ -51,7 +51,7 @@ class PeerHttpHandlerTest {
     }
 
     @Test
-    void a_browser_is_rejected() {
+    void browser_is_rejected() {
         send("GET /members HTTP/1.1\r\nAccept-Language: en\r\n\r\n");
 
         ByteBuf response = channel.readOutbound();

@@ -63,7 +63,7 @@ class AuditTest {
     }
 
     @Test
-    void changes_are_written_down_with_who_and_what_and_never_a_secret() throws Exception {
+    void writes_are_audited_with_client_and_target_but_without_secrets() throws Exception {
         try (TestMember member = new TestMember("--audit-log-path=" + file())) {
             put(member, "a \"<b>\"\n");
             member.call(
@@ -86,10 +86,10 @@ class AuditTest {
     }
 
     @Test
-    void whoever_is_refused_is_written_down() throws Exception {
+    void denied_requests_are_audited() throws Exception {
         try (TestMember member = new TestMember("--audit-log-path=" + file())) {
-            for (ChangeOfRoot change : ChangeOfRoot.values()) {
-                member.call(change.method, change.request, change.response);
+            for (AuthSetupStep step : AuthSetupStep.values()) {
+                member.call(step.method, step.request, step.response);
             }
             assertThatThrownBy(() -> member.call(
                             "etcdserverpb.Auth/Authenticate",
@@ -111,7 +111,7 @@ class AuditTest {
             }
         }
 
-        assertThat(lines().subList(ChangeOfRoot.values().length, lines().size()))
+        assertThat(lines().subList(AuthSetupStep.values().length, lines().size()))
                 .extracting(AuditTest::summary)
                 .containsExactly(
                         "etcdserverpb.Auth/Authenticate [\"user root\"] etcdserver: authentication failed, invalid user ID or"
@@ -121,7 +121,7 @@ class AuditTest {
     }
 
     /** The requests that create the root user and enable authentication, in order. */
-    private enum ChangeOfRoot {
+    private enum AuthSetupStep {
         ADD(
                 "UserAdd",
                 AuthUserAddRequest.newBuilder()
@@ -142,7 +142,7 @@ class AuditTest {
         private final Message request;
         private final Message response;
 
-        ChangeOfRoot(String method, Message request, Message response) {
+        AuthSetupStep(String method, Message request, Message response) {
             this.method = "etcdserverpb.Auth/" + method;
             this.request = request;
             this.response = response;
@@ -150,7 +150,7 @@ class AuditTest {
     }
 
     @Test
-    void the_writes_of_the_server_itself_are_marked() throws Exception {
+    void internal_writes_are_audited_as_the_server_user() throws Exception {
         try (TestMember member = new TestMember("--audit-log-path=" + file())) {
             PutRequest put = PutRequest.newBuilder().setKey(utf8("a")).build();
             member.replica()
@@ -164,7 +164,7 @@ class AuditTest {
     }
 
     @Test
-    void reads_are_written_down_by_choice() throws Exception {
+    void reads_are_audited_when_enabled() throws Exception {
         try (TestMember member = new TestMember("--audit-log-path=" + file(), "--audit-log-reads")) {
             member.stub(KVGrpc::newBlockingStub)
                     .range(RangeRequest.newBuilder()
@@ -179,7 +179,7 @@ class AuditTest {
     }
 
     @Test
-    void a_full_file_is_followed_by_another() throws Exception {
+    void audit_log_is_rotated_at_its_size_limit() throws Exception {
         String key = "k".repeat(900);
         try (TestMember member =
                 new TestMember("--audit-log-path=" + file(), "--audit-log-maxsize=1", "--audit-log-maxbackup=1")) {

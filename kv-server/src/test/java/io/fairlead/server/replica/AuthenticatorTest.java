@@ -3,8 +3,8 @@ package io.fairlead.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.common.Json;
@@ -19,7 +19,7 @@ class AuthenticatorTest {
     @TempDir
     Path directory;
 
-    private static String etcd(HttpTester http, String name, String password) {
+    private static String loginWithEtcd(HttpTester http, String name, String password) {
         return http.send(
                         "POST",
                         "/v3/auth/authenticate",
@@ -27,7 +27,7 @@ class AuthenticatorTest {
                 .body();
     }
 
-    private static int basic(HttpTester http, String nameAndPassword) {
+    private static int loginWithBasicAuth(HttpTester http, String nameAndPassword) {
         return http.send(
                         "GET",
                         "/registry/v1/brake",
@@ -37,7 +37,7 @@ class AuthenticatorTest {
                 .status();
     }
 
-    private static int nacos(HttpTester http, String name, String password) {
+    private static int loginWithNacos(HttpTester http, String name, String password) {
         return http.send("POST", "/nacos/v1/auth/login", "username=" + name + "&password=" + password)
                 .status();
     }
@@ -47,9 +47,9 @@ class AuthenticatorTest {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
 
-            assertThat(etcd(http, "ann", "any")).contains("etcdserver: authentication is not enabled");
-            assertThat(basic(http, "ann:any")).isEqualTo(200);
-            assertThat(nacos(http, "ann", "any")).isEqualTo(200);
+            assertThat(loginWithEtcd(http, "ann", "any")).contains("etcdserver: authentication is not enabled");
+            assertThat(loginWithBasicAuth(http, "ann:any")).isEqualTo(200);
+            assertThat(loginWithNacos(http, "ann", "any")).isEqualTo(200);
         }
     }
 
@@ -59,19 +59,19 @@ class AuthenticatorTest {
         try (TestMember member = new TestMember("--audit-log-path=" + audit, "--bcrypt-cost=4")) {
             HttpTester http = new HttpTester(member.port());
             http.send("POST", "/v3/auth/user/add", "{\"name\":\"cert\",\"options\":{\"no_password\":true}}");
-            AdapterSupport.enableUsers(http);
+            AdapterSupport.enableAuthentication(http);
 
-            assertThat(etcd(http, "root", "root")).contains("\"token\"");
-            assertThat(basic(http, "root:root")).isEqualTo(200);
-            assertThat(nacos(http, "root", "root")).isEqualTo(200);
+            assertThat(loginWithEtcd(http, "root", "root")).contains("\"token\"");
+            assertThat(loginWithBasicAuth(http, "root:root")).isEqualTo(200);
+            assertThat(loginWithNacos(http, "root", "root")).isEqualTo(200);
 
-            assertThat(etcd(http, "root", "mistyped")).contains("invalid user ID or password");
-            assertThat(etcd(http, "r".repeat(1 << 20), "mistyped")).contains("invalid user ID or password");
-            assertThat(etcd(http, "unknown", "mistyped")).contains("invalid user ID or password");
-            assertThat(etcd(http, "cert", "mistyped")).contains("password was given for no password user");
+            assertThat(loginWithEtcd(http, "root", "mistyped")).contains("invalid user ID or password");
+            assertThat(loginWithEtcd(http, "r".repeat(1 << 20), "mistyped")).contains("invalid user ID or password");
+            assertThat(loginWithEtcd(http, "unknown", "mistyped")).contains("invalid user ID or password");
+            assertThat(loginWithEtcd(http, "cert", "mistyped")).contains("password was given for no password user");
             for (String name : new String[] {"root", "unknown", "cert"}) {
-                assertThat(basic(http, name + ":mistyped")).isEqualTo(401);
-                assertThat(nacos(http, name, "mistyped")).isEqualTo(403);
+                assertThat(loginWithBasicAuth(http, name + ":mistyped")).isEqualTo(401);
+                assertThat(loginWithNacos(http, name, "mistyped")).isEqualTo(403);
             }
         }
 
@@ -82,22 +82,22 @@ class AuthenticatorTest {
     }
 
     @Test
-    void a_login_is_audited_with_its_user_or_token_and_never_as_anonymous() throws Exception {
+    void login_is_audited_with_its_user_or_token_and_never_as_anonymous() throws Exception {
         Path audit = directory.resolve("audit.log");
         String token;
         try (TestMember member = new TestMember("--audit-log-path=" + audit, "--bcrypt-cost=4")) {
             HttpTester http = new HttpTester(member.port());
-            Teams teams = Teams.enable(http).user("ann");
-            List.of("etcd", "http", "nacos").forEach(protocol -> teams.anonymous(protocol, "ann"));
-            token = teams.token("ci", "ann");
+            AuthFixture teams = AuthFixture.enableAuth(http).addUser("ann");
+            List.of("etcd", "http", "nacos").forEach(protocol -> teams.setAnonymousRole(protocol, "ann"));
+            token = teams.createToken("ci", "ann");
 
-            etcd(http, "ann", "ann");
-            etcd(http, "ann", "mistyped");
-            etcd(http, "root", token);
-            basic(http, "ann:mistyped");
-            basic(http, token + ":");
-            nacos(http, "ann", "mistyped");
-            nacos(http, "any", token);
+            loginWithEtcd(http, "ann", "ann");
+            loginWithEtcd(http, "ann", "mistyped");
+            loginWithEtcd(http, "root", token);
+            loginWithBasicAuth(http, "ann:mistyped");
+            loginWithBasicAuth(http, token + ":");
+            loginWithNacos(http, "ann", "mistyped");
+            loginWithNacos(http, "any", token);
         }
 
         List<String> lines = Files.readAllLines(audit);

@@ -27,9 +27,9 @@ class ForwardingCallerTest {
     @MethodSource("methods")
     void forwards_the_arguments_and_returns_the_result(Method method) throws Exception {
         Object[] arguments = Stream.of(method.getParameterTypes())
-                .map(ForwardingCallerTest::sample)
+                .map(ForwardingCallerTest::sampleValue)
                 .toArray();
-        Object result = sample(method.getReturnType());
+        Object result = sampleValue(method.getReturnType());
         List<Method> calls = new ArrayList<>();
         Caller delegate = (Caller) Proxy.newProxyInstance(
                 Caller.class.getClassLoader(), new Class<?>[] {Caller.class}, (proxy, called, received) -> {
@@ -49,7 +49,7 @@ class ForwardingCallerTest {
     }
 
     /** Returns a sample value of a type that differs from what the default methods of {@link Caller} return. */
-    private static @Nullable Object sample(Class<?> type) {
+    private static @Nullable Object sampleValue(Class<?> type) {
         if (type == String.class) {
             return "text";
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @KvCluster
 class IndexAdmissionTest {
     @Test
-    void a_member_grants_one_lease_per_512_bytes_of_heap(EmbeddedKv kv) {
+    void member_grants_one_lease_per_512_bytes_of_heap(EmbeddedKv kv) {
         Replica replica = kv.members().get(0).server().replica();
         IndexAdmission admission = replica.read(
                         Caller.SERVER,

@@ -36,7 +36,7 @@ class LongPollTest {
     }
 
     @Test
-    void a_change_during_the_subscription_is_not_missed() {
+    void change_during_the_subscription_is_not_missed() {
         assertThat(LongPoll.start(caller, LONG).<String>awaitChange(waiter -> {
                     waiter.wake("early");
                     return subscribe(waiter);
@@ -46,13 +46,13 @@ class LongPollTest {
     }
 
     @Test
-    void a_timeout_ends_the_wait_without_a_change() {
+    void timeout_ends_the_wait_without_a_change() {
         assertThat(await(LongPoll.start(caller, Duration.ofMillis(1))).join()).isEmpty();
         assertThat(releases).hasValue(1);
     }
 
     @Test
-    void cancellation_ends_the_wait_even_if_the_source_sets_its_own_action() {
+    void cancellation_ends_the_wait_even_if_the_source_registers_a_cancel_callback() {
         var result = LongPoll.withoutTimeout(caller).<String>awaitChange(waiter -> {
             caller.whenGivenUp(() -> {});
             return subscribe(waiter);
@@ -64,7 +64,7 @@ class LongPollTest {
     }
 
     @Test
-    void a_caller_that_has_already_cancelled_does_not_wait() {
+    void caller_that_has_already_cancelled_does_not_wait() {
         caller.cancel();
 
         assertThat(await(LongPoll.start(caller, LONG))).isCompletedWithValue(Optional.empty());
@@ -72,7 +72,7 @@ class LongPollTest {
     }
 
     @Test
-    void a_failure_of_the_source_fails_the_wait() {
+    void failure_of_the_source_fails_the_wait() {
         CompletableFuture<Optional<String>> result = await(LongPoll.start(caller, LONG));
         RuntimeException cause = new IllegalStateException();
         waiters.get(0).fail(cause);
@@ -82,7 +82,7 @@ class LongPollTest {
     }
 
     @Test
-    void the_request_continues_on_the_executor() {
+    void request_continues_on_the_executor() {
         List<Runnable> tasks = new ArrayList<>();
         CompletableFuture<Optional<String>> result = await(LongPoll.start(caller, LONG, tasks::add));
         caller.cancel();
@@ -95,9 +95,9 @@ class LongPollTest {
     @Test
     void read_until_waits_again_after_a_change_that_does_not_meet_the_condition() {
         CompletableFuture<Integer> result = readUntil(LONG, 2);
-        change();
+        signalChange();
         assertThat(result).isNotDone();
-        change();
+        signalChange();
 
         assertThat(result).isCompletedWithValue(2);
         assertThat(waiters).hasSize(2);
@@ -107,7 +107,7 @@ class LongPollTest {
     @Test
     void read_until_returns_the_last_state_on_cancellation() {
         CompletableFuture<Integer> result = readUntil(LONG, 2);
-        change();
+        signalChange();
         caller.cancel();
 
         assertThat(result).isCompletedWithValue(1);
@@ -126,10 +126,10 @@ class LongPollTest {
         return poll.awaitChange(this::subscribe).toCompletableFuture();
     }
 
-    private CompletableFuture<Integer> readUntil(Duration timeout, int wanted) {
+    private CompletableFuture<Integer> readUntil(Duration timeout, int expected) {
         return LongPoll.start(caller, timeout)
                 .<Integer, String>readUntil(
-                        () -> completedFuture(state.get()), now -> now == wanted, now -> this::subscribe)
+                        () -> completedFuture(state.get()), now -> now == expected, now -> this::subscribe)
                 .toCompletableFuture();
     }
 
@@ -138,7 +138,7 @@ class LongPollTest {
         return releases::incrementAndGet;
     }
 
-    private void change() {
+    private void signalChange() {
         state.incrementAndGet();
         waiters.get(waiters.size() - 1).wake("changed");
     }

@@ -51,7 +51,7 @@ class NewClusterGateTest {
                 "--election-timeout=" + electionTimeoutMillis));
     }
 
-    private CompletableFuture<HttpTester.Answer> post(String path, String body) {
+    private CompletableFuture<HttpTester.HttpResult> post(String path, String body) {
         return CompletableFuture.supplyAsync(() -> http.send("POST", path, body), task -> new Thread(task).start());
     }
 

@@ -22,8 +22,8 @@ class RequestLimiterTest {
     private long now = Long.MAX_VALUE - 5; // Starts near the maximum to test clock overflow.
     private final RequestLimiter limiter = new RequestLimiter(() -> limits, () -> now);
 
-    private void limit(String of, String text) {
-        byte[] key = bytes("@sys/limits/" + of);
+    private void setLimit(String subject, String text) {
+        byte[] key = bytes("@sys/limits/" + subject);
         limits.put(key, Limits.parse(key, bytes(text)));
     }
 
@@ -42,7 +42,7 @@ class RequestLimiterTest {
                 .build();
     }
 
-    private int admitted(int tries, String user, MessageLite request) {
+    private int countAdmitted(int tries, String user, MessageLite request) {
         int admitted = 0;
         for (int i = 0; i < tries; i++) {
             admitted += limiter.checkRequest(user, request).isEmpty() ? 1 : 0;
@@ -51,62 +51,62 @@ class RequestLimiterTest {
     }
 
     @Test
-    void a_user_has_as_many_requests_a_second_as_its_limit_says_however_they_come() {
-        limit("user/ann", "requests=100");
-        assertThat(admitted(500, "ann", put("a"))).isEqualTo(100);
+    void user_is_limited_to_its_requests_per_second() {
+        setLimit("user/ann", "requests=100");
+        assertThat(countAdmitted(500, "ann", put("a"))).isEqualTo(100);
         assertThat(limiter.checkRequest("ann", put("a")))
                 .isEqualTo("etcdserver: limit exceeded: 100 requests per second of user ann");
-        assertThat(admitted(500, "bob", put("a"))).isEqualTo(500);
+        assertThat(countAdmitted(500, "bob", put("a"))).isEqualTo(500);
 
         now += TimeUnit.MILLISECONDS.toNanos(250);
-        assertThat(admitted(500, "ann", put("a"))).isEqualTo(25);
+        assertThat(countAdmitted(500, "ann", put("a"))).isEqualTo(25);
         now += TimeUnit.HOURS.toNanos(1);
-        assertThat(admitted(500, "ann", put("a"))).isEqualTo(100);
+        assertThat(countAdmitted(500, "ann", put("a"))).isEqualTo(100);
     }
 
     @Test
-    void a_limit_that_is_raised_counts_at_once() {
-        limit("prefix/a/", "requests=1");
-        assertThat(admitted(5, "", put("a/1"))).isEqualTo(1);
-        limit("prefix/a/", "requests=1000");
+    void raised_limit_takes_effect_immediately() {
+        setLimit("prefix/a/", "requests=1");
+        assertThat(countAdmitted(5, "", put("a/1"))).isEqualTo(1);
+        setLimit("prefix/a/", "requests=1000");
         now += TimeUnit.MILLISECONDS.toNanos(500);
-        assertThat(admitted(2000, "", put("a/1"))).isEqualTo(500);
+        assertThat(countAdmitted(2000, "", put("a/1"))).isEqualTo(500);
     }
 
     @Test
-    void who_has_no_requests_left_can_still_change_limits() {
-        limit("user/root", "requests=0");
-        assertThat(admitted(9, "root", put("a"))).isZero();
-        assertThat(admitted(9, "root", put("@sys/limits/user/root"))).isEqualTo(9);
+    void rate_limited_user_can_still_change_limits() {
+        setLimit("user/root", "requests=0");
+        assertThat(countAdmitted(9, "root", put("a"))).isZero();
+        assertThat(countAdmitted(9, "root", put("@sys/limits/user/root"))).isEqualTo(9);
     }
 
     @Test
-    void who_is_beyond_its_own_limit_takes_nothing_from_others() {
-        limit("user/ann", "requests=1");
-        limit("prefix/a/", "requests=10");
-        assertThat(admitted(50, "ann", put("a/1"))).isEqualTo(1);
-        assertThat(admitted(50, "bob", put("a/1"))).isEqualTo(9);
+    void requests_rejected_by_a_user_limit_do_not_consume_the_prefix_limit() {
+        setLimit("user/ann", "requests=1");
+        setLimit("prefix/a/", "requests=10");
+        assertThat(countAdmitted(50, "ann", put("a/1"))).isEqualTo(1);
+        assertThat(countAdmitted(50, "bob", put("a/1"))).isEqualTo(9);
     }
 
     @Test
-    void a_request_counts_for_the_prefixes_that_it_stays_below() {
-        limit("prefix/a/", "requests=1");
-        assertThat(admitted(9, "", put("b"))).isEqualTo(9);
-        assertThat(admitted(9, "", range("a", "b"))).isEqualTo(9);
-        assertThat(admitted(9, "", range("a/1", "a/2"))).isEqualTo(1);
+    void prefix_limit_applies_only_to_ranges_inside_the_prefix() {
+        setLimit("prefix/a/", "requests=1");
+        assertThat(countAdmitted(9, "", put("b"))).isEqualTo(9);
+        assertThat(countAdmitted(9, "", range("a", "b"))).isEqualTo(9);
+        assertThat(countAdmitted(9, "", range("a/1", "a/2"))).isEqualTo(1);
         TxnRequest txn = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder().setKey(ByteString.copyFromUtf8("b")))
                 .addFailure(RequestOp.newBuilder()
                         .setRequestTxn(TxnRequest.newBuilder()
                                 .addSuccess(RequestOp.newBuilder().setRequestPut(put("a/1")))))
                 .build();
-        assertThat(admitted(9, "", txn)).isZero();
+        assertThat(countAdmitted(9, "", txn)).isZero();
     }
 
     @Test
-    void watchers_have_places_that_they_give_back() {
-        limit("user/ann", "watches=2");
-        limit("prefix/a/", "watches=1");
+    void watch_slots_are_limited_and_reusable_after_release() {
+        setLimit("user/ann", "watches=2");
+        setLimit("prefix/a/", "watches=1");
         KeyRange inside = KeyRange.of(bytes("a/1"));
         Place first = limiter.reserveWatcher("ann", inside);
         assertThat(first.refusal()).isEmpty();

@@ -43,7 +43,7 @@ class StaleReadsTest {
     }
 
     @Test
-    void a_read_waits_for_an_election_and_is_then_not_marked() {
+    void read_that_waits_for_an_election_is_not_marked_stale() {
         staleReads.confirm(0);
         CompletableFuture<Boolean> read = read();
         assertThat(read).isNotDone();
@@ -67,7 +67,7 @@ class StaleReadsTest {
     }
 
     @Test
-    void a_read_is_consistent_again_as_soon_as_there_is_a_leader() {
+    void read_is_consistent_again_as_soon_as_there_is_a_leader() {
         staleReads.confirm(0);
         staleReads.noteFailedBarrier();
         hasLeader.set(true);
@@ -83,7 +83,7 @@ class StaleReadsTest {
     }
 
     @Test
-    void other_failures_are_passed_on() {
+    void unrelated_barrier_failure_fails_the_read() {
         staleReads.confirm(0);
         barrier.completeExceptionally(new IllegalStateException("stopped"));
 

@@ -24,7 +24,7 @@ class HelpTextTest {
 
     /** If this test fails, copy the tables from the failure message into {@code docs/reference/flags.md}. */
     @Test
-    void the_flag_reference_contains_the_generated_tables() throws IOException {
+    void flag_reference_contains_the_generated_tables() throws IOException {
         assertThat(Files.readString(PAGE)).contains(HelpText.tables());
     }
 
@@ -61,7 +61,7 @@ class HelpTextTest {
     }
 
     @Test
-    void an_adapter_receives_the_values_of_its_options() {
+    void adapter_receives_the_values_of_its_options() {
         ServerConfig config = Settings.parse("--dns-port=5353");
 
         assertThat(config.adapterOptions()).containsExactly(Map.entry("dns-port", "5353"));
@@ -69,14 +69,14 @@ class HelpTextTest {
     }
 
     @Test
-    void the_version_begins_as_programs_expect() {
+    void version_output_matches_the_etcd_format() {
         assertThat(HelpText.version(Program.ETCD))
                 .matches("(?s)etcd Version: 3\\.\\d+\\.\\d+\nGit SHA: .*\nGo OS/Arch: .+\n");
     }
 
     @ParameterizedTest
     @FieldSource("io.fairlead.server.settings.OptionTable#ALL")
-    void defaults_are_values_of_their_kind(Option setting) {
+    void default_values_are_valid_for_their_option_type(Option setting) {
         for (Program program : Program.values()) {
             String value = program.defaultOf(setting);
             assertThat(value.isEmpty() || setting.type().isValid(value)).isTrue();
@@ -92,7 +92,7 @@ class HelpTextTest {
         "peer-transport-security.allowed-cn, PEER_CERT_ALLOWED_CN",
         "socket-options.reuse-port, SOCKET_REUSE_PORT",
     })
-    void former_names_and_those_of_files_are_known(String name, Setting setting) {
+    void deprecated_and_config_file_option_names_are_recognized(String name, Setting setting) {
         assertThat(SettingNames.find(name)).contains(setting);
     }
 
@@ -105,7 +105,7 @@ class HelpTextTest {
         "client-transport-security.cert-fiel, CERT_FILE",
         "qwertyuiop,"
     })
-    void the_nearest_name_is_proposed(String written, Setting meant) {
-        assertThat(SettingNames.nearest(written).orElse(null)).isEqualTo(meant);
+    void misspelled_option_gets_the_nearest_name_as_suggestion(String input, Setting expected) {
+        assertThat(SettingNames.nearest(input).orElse(null)).isEqualTo(expected);
     }
 }

@@ -32,7 +32,7 @@ public final class Certificates {
     public Certificates(Path directory, String name) throws Exception {
         this.directory = directory;
         this.authority = builder(name).setIsCertificateAuthority(true).buildSelfSigned();
-        Files.writeString(crt(name), authority.getCertificatePEM());
+        Files.writeString(certificateFile(name), authority.getCertificatePEM());
     }
 
     private static CertificateBuilder builder(String name) {
@@ -41,24 +41,24 @@ public final class Certificates {
 
     /** Signs a certificate for localhost, and writes {@code NAME.crt} and {@code NAME.key}. */
     public X509Bundle sign(String name) throws Exception {
-        return sign(name, some -> some.addSanDnsName("localhost").addSanIpAddress("127.0.0.1"));
+        return sign(name, builder -> builder.addSanDnsName("localhost").addSanIpAddress("127.0.0.1"));
     }
 
     /** Signs a customized certificate, and writes {@code NAME.crt} and {@code NAME.key}. */
-    public X509Bundle sign(String name, UnaryOperator<CertificateBuilder> more) throws Exception {
-        X509Bundle signed = more.apply(builder(name)).buildIssuedBy(authority);
-        Files.writeString(crt(name), signed.getCertificatePEM());
-        Files.writeString(key(name), signed.getPrivateKeyPEM());
+    public X509Bundle sign(String name, UnaryOperator<CertificateBuilder> customizer) throws Exception {
+        X509Bundle signed = customizer.apply(builder(name)).buildIssuedBy(authority);
+        Files.writeString(certificateFile(name), signed.getCertificatePEM());
+        Files.writeString(keyFile(name), signed.getPrivateKeyPEM());
         return signed;
     }
 
     /** Writes a DER-encoded revocation list of these certificates to {@code revoked.crl}. */
-    public Path revoke(X509Bundle... some) throws Exception {
+    public Path revoke(X509Bundle... certificates) throws Exception {
         Date now = Date.from(Instant.now().minus(1, ChronoUnit.HOURS));
         JcaX509v2CRLBuilder list =
                 new JcaX509v2CRLBuilder(authority.getCertificate().getSubjectX500Principal(), now);
-        for (X509Bundle each : some) {
-            list.addCRLEntry(each.getCertificate().getSerialNumber(), now, CRLReason.keyCompromise);
+        for (X509Bundle certificate : certificates) {
+            list.addCRLEntry(certificate.getCertificate().getSerialNumber(), now, CRLReason.keyCompromise);
         }
         byte[] encoded = list.build(new JcaContentSignerBuilder("SHA256withECDSA")
                         .build(authority.getKeyPair().getPrivate()))
@@ -67,23 +67,23 @@ public final class Certificates {
     }
 
     /** Returns the path of the named certificate file. */
-    public Path crt(String name) {
+    public Path certificateFile(String name) {
         return directory.resolve(name + ".crt");
     }
 
     /** Returns the path of the named private key file. */
-    public Path key(String name) {
+    public Path keyFile(String name) {
         return directory.resolve(name + ".key");
     }
 
     /** Encodes an object as PEM. RSA and elliptic curve keys use OpenSSL's traditional formats instead of PKCS#8. */
-    static String openssl(Object what) {
+    static String toPem(Object object) {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
-            if (what instanceof PemObject block) {
+            if (object instanceof PemObject block) {
                 writer.writeObject(block);
             } else {
-                writer.writeObject(what);
+                writer.writeObject(object);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -92,16 +92,16 @@ public final class Certificates {
     }
 
     /** Returns a client TLS context that trusts this CA and presents no certificate. */
-    public SSLContext client() throws Exception {
-        return client(null);
+    public SSLContext clientContext() throws Exception {
+        return clientContext(null);
     }
 
     /** Returns a client TLS context that trusts this CA and presents the given certificate, if it is not null. */
-    public SSLContext client(@org.jspecify.annotations.Nullable X509Bundle own) throws Exception {
+    public SSLContext clientContext(@org.jspecify.annotations.Nullable X509Bundle certificate) throws Exception {
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
         KeyStore empty = KeyStore.getInstance("PKCS12");
         empty.load(null, NO_PASSWORD);
-        keys.init(own == null ? empty : own.toKeyStore(NO_PASSWORD), NO_PASSWORD);
+        keys.init(certificate == null ? empty : certificate.toKeyStore(NO_PASSWORD), NO_PASSWORD);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), new TrustManager[] {authority.toTrustManager()}, null);
         return context;

@@ -33,12 +33,12 @@ class CertifiedKeyTest {
     Path directory;
 
     private Certificates certificates;
-    private X509Bundle mine;
+    private X509Bundle bundle;
 
     @BeforeEach
-    void sign() throws Exception {
+    void createCertificates() throws Exception {
         certificates = new Certificates(directory, "authority");
-        mine = certificates.sign("mine");
+        bundle = certificates.sign("mine");
     }
 
     private CertifiedKey read(Path certificate, Path key) {
@@ -46,96 +46,102 @@ class CertifiedKeyTest {
                 new OptionFile("cert-file", certificate.toString()), new OptionFile("key-file", key.toString())));
     }
 
-    private Path file(String content) throws IOException {
+    private Path writeFile(String content) throws IOException {
         return Files.writeString(Files.createTempFile(directory, "some", ".pem"), content);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"rsa2048", "ecp256", "ecp384", "ed25519"})
-    void keys_of_all_kinds_are_read_in_all_forms(Algorithm algorithm) throws Exception {
-        X509Bundle other = certificates.sign("other", some -> some.algorithm(algorithm));
+    void keys_of_each_algorithm_are_read_in_pkcs8_and_traditional_format(Algorithm algorithm) throws Exception {
+        X509Bundle other = certificates.sign("other", builder -> builder.algorithm(algorithm));
 
-        Path older = file(Certificates.openssl(inOlderForm(other.getKeyPair().getPrivate())));
+        Path older = writeFile(
+                Certificates.toPem(toTraditionalFormat(other.getKeyPair().getPrivate())));
 
-        assertThat(read(certificates.crt("other"), certificates.key("other")).chain())
+        assertThat(read(certificates.certificateFile("other"), certificates.keyFile("other"))
+                        .chain())
                 .containsExactly(other.getCertificate());
-        assertThat(read(certificates.crt("other"), older).chain()).containsExactly(other.getCertificate());
+        assertThat(read(certificates.certificateFile("other"), older).chain()).containsExactly(other.getCertificate());
     }
 
     /**
      * Prepares a key for OpenSSL's traditional format, in which an elliptic curve key names its curve. Java's encoding
      * omits the name there.
      */
-    private static Object inOlderForm(PrivateKey key) throws IOException {
-        if (!(key instanceof ECPrivateKey curved)) {
+    private static Object toTraditionalFormat(PrivateKey key) throws IOException {
+        if (!(key instanceof ECPrivateKey ecKey)) {
             return key;
         }
-        int bits = curved.getParams().getOrder().bitLength();
+        int bits = ecKey.getParams().getOrder().bitLength();
         return new PemObject(
                 "EC PRIVATE KEY",
                 new org.bouncycastle.asn1.sec.ECPrivateKey(
                                 bits,
-                                curved.getS(),
+                                ecKey.getS(),
                                 bits == 256 ? SECObjectIdentifiers.secp256r1 : SECObjectIdentifiers.secp384r1)
                         .getEncoded());
     }
 
     @Test
-    void what_editors_and_programs_do_to_files_does_no_harm() throws Exception {
-        String all = "\uFEFFBag Attributes\n  friendlyName: mine\n" + mine.getPrivateKeyPEM() + "\nsubject=CN = mine\n"
-                + mine.getCertificatePEM() + "\n" + Files.readString(certificates.crt("authority"));
-        Path file = file(all.replace("\n", " \r\n"));
+    void pem_file_with_bom_crlf_and_extra_text_is_accepted() throws Exception {
+        String all = "\uFEFFBag Attributes\n  friendlyName: mine\n" + bundle.getPrivateKeyPEM()
+                + "\nsubject=CN = mine\n" + bundle.getCertificatePEM() + "\n"
+                + Files.readString(certificates.certificateFile("authority"));
+        Path file = writeFile(all.replace("\n", " \r\n"));
 
-        assertThat(read(file, file).chain()).hasSize(2).startsWith(mine.getCertificate());
+        assertThat(read(file, file).chain()).hasSize(2).startsWith(bundle.getCertificate());
     }
 
     @Test
-    void a_file_that_cannot_be_used_is_named_with_what_is_in_it() throws Exception {
-        Path crt = certificates.crt("mine");
-        Path key = certificates.key("mine");
+    void error_names_an_unusable_file_and_describes_its_content() throws Exception {
+        Path crt = certificates.certificateFile("mine");
+        Path key = certificates.keyFile("mine");
 
-        assertRefused(key, key, "--cert-file " + key + " contains a private key, but must contain a certificate");
-        assertRefused(crt, crt, "--key-file " + crt + " contains a certificate, but must contain a private key");
-        assertRefused(
+        assertRejected(key, key, "--cert-file " + key + " contains a private key, but must contain a certificate");
+        assertRejected(crt, crt, "--key-file " + crt + " contains a certificate, but must contain a private key");
+        assertRejected(
                 crt,
-                file("hello"),
+                writeFile("hello"),
                 "contains no PEM data, but must contain a private key, which begins with a line like");
-        assertRefused(crt, file(""), "is empty");
-        assertRefused(crt, directory, "--key-file " + directory + " is a directory");
-        assertRefused(crt, directory.resolve("missing"), ": no such file");
-        assertRefused(crt, file("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"), "is corrupt");
-        Path der =
-                Files.write(directory.resolve("mine.der"), mine.getCertificate().getEncoded());
-        assertRefused(
+        assertRejected(crt, writeFile(""), "is empty");
+        assertRejected(crt, directory, "--key-file " + directory + " is a directory");
+        assertRejected(crt, directory.resolve("missing"), ": no such file");
+        assertRejected(crt, writeFile("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"), "is corrupt");
+        Path der = Files.write(
+                directory.resolve("mine.der"), bundle.getCertificate().getEncoded());
+        assertRejected(
                 der,
                 key,
                 "contains binary data, but must contain a certificate in PEM format: convert DER with"
                         + " 'openssl x509 -inform der");
-        assertRefused(file(request()), key, "contains a certificate signing request, but must contain a certificate");
+        assertRejected(
+                writeFile(signingRequest()),
+                key,
+                "contains a certificate signing request, but must contain a certificate");
     }
 
-    private String request() throws Exception {
-        return Certificates.openssl(new JcaPKCS10CertificationRequestBuilder(
-                        mine.getCertificate().getSubjectX500Principal(),
-                        mine.getKeyPair().getPublic())
+    private String signingRequest() throws Exception {
+        return Certificates.toPem(new JcaPKCS10CertificationRequestBuilder(
+                        bundle.getCertificate().getSubjectX500Principal(),
+                        bundle.getKeyPair().getPublic())
                 .build(new JcaContentSignerBuilder("SHA256withECDSA")
-                        .build(mine.getKeyPair().getPrivate())));
+                        .build(bundle.getKeyPair().getPrivate())));
     }
 
     @Test
-    void a_key_with_a_password_is_told_how_to_lose_it() throws Exception {
+    void encrypted_key_is_rejected_with_the_command_to_decrypt_it() throws Exception {
         Path locked = directory.resolve("locked.key");
         try (JcaPEMWriter writer = new JcaPEMWriter(Files.newBufferedWriter(locked))) {
             writer.writeObject(new JcaPKCS8Generator(
-                    mine.getKeyPair().getPrivate(),
+                    bundle.getKeyPair().getPrivate(),
                     new JceOpenSSLPKCS8EncryptorBuilder(PKCS8Generator.AES_256_CBC)
                             .setProvider(new BouncyCastleProvider())
                             .setPassword("secret".toCharArray())
                             .build()));
         }
 
-        assertRefused(
-                certificates.crt("mine"),
+        assertRejected(
+                certificates.certificateFile("mine"),
                 locked,
                 "--key-file " + locked
                         + " contains a password-protected private key, but must contain a private key without a"
@@ -144,21 +150,22 @@ class CertifiedKeyTest {
     }
 
     @Test
-    void a_key_must_belong_to_the_first_certificate() throws Exception {
+    void key_must_belong_to_the_first_certificate() throws Exception {
         certificates.sign("other");
-        Path other = certificates.crt("other");
-        Path both = file(Files.readString(other) + "\n" + Files.readString(certificates.crt("mine")));
+        Path other = certificates.certificateFile("other");
+        Path both = writeFile(Files.readString(other) + "\n" + Files.readString(certificates.certificateFile("mine")));
 
-        assertRefused(
+        assertRejected(
                 other,
-                certificates.key("mine"),
-                "--key-file " + certificates.key("mine") + " is not the key of the first certificate in --cert-file "
-                        + other + ", which is 'CN=other' for localhost, 127.0.0.1");
-        assertRefused(
-                both, certificates.key("mine"), "it matches a later certificate: move that certificate to the top");
+                certificates.keyFile("mine"),
+                "--key-file " + certificates.keyFile("mine")
+                        + " is not the key of the first certificate in --cert-file " + other
+                        + ", which is 'CN=other' for localhost, 127.0.0.1");
+        assertRejected(
+                both, certificates.keyFile("mine"), "it matches a later certificate: move that certificate to the top");
     }
 
-    private void assertRefused(Path certificate, Path key, String message) {
+    private void assertRejected(Path certificate, Path key, String message) {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> read(certificate, key))
                 .withMessageContaining(message);
@@ -175,7 +182,7 @@ class CertifiedKeyTest {
         "10.0.0.1, 10.0.0.2, false",
         "*, 10.0.0.2, false",
     })
-    void hosts_are_compared_as_browsers_do(String name, String host, boolean isSame) {
+    void host_name_matching_follows_browser_rules(String name, String host, boolean isSame) {
         assertThat(SubjectAltNames.matches(name, host)).isEqualTo(isSame);
     }
 }

@@ -19,7 +19,7 @@ class CommonNameTest {
                 "CN=last, CN=first                | last",
                 "O=Example                        | ''",
             })
-    void a_client_is_called_by_the_common_name_of_its_certificate(String subject, String name) {
+    void common_name_is_extracted_from_the_certificate_subject(String subject, String name) {
         assertThat(CommonName.of(new X500Principal(subject))).isEqualTo(name);
     }
 }

@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests certificate validation and reloading on real TLS sockets. */
 class TlsPortTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     @TempDir
     Path directory;
@@ -64,7 +64,7 @@ class TlsPortTest {
     private Certificates certificates;
 
     @BeforeEach
-    void sign() throws Exception {
+    void createCertificates() throws Exception {
         certificates = new Certificates(directory, "authority");
         certificates.sign("server");
         log.list = new CopyOnWriteArrayList<>();
@@ -83,26 +83,31 @@ class TlsPortTest {
         return (Logger) LoggerFactory.getLogger(TlsPortTest.class.getPackageName());
     }
 
-    private List<String> said() {
+    private List<String> logMessages() {
         return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
-    private void awaitSaid(String... parts) {
+    private void awaitLogMessage(String... parts) {
         Awaitility.await()
-                .atMost(Duration.ofMillis(PATIENCE_MILLIS))
-                .untilAsserted(() ->
-                        assertThat(said()).anySatisfy(line -> assertThat(line).contains(parts)));
+                .atMost(Duration.ofMillis(TIMEOUT_MILLIS))
+                .untilAsserted(() -> assertThat(logMessages())
+                        .anySatisfy(line -> assertThat(line).contains(parts)));
     }
 
-    private TlsRules rules(boolean needsCertificates, List<String> names, List<String> hosts, String revoked) {
+    private TlsRules tlsRules(boolean needsCertificates, List<String> names, List<String> hosts, String revoked) {
         return new TlsRules(
                 new KeyFiles(
-                        new OptionFile("cert-file", certificates.crt("server").toString()),
-                        new OptionFile("key-file", certificates.key("server").toString())),
+                        new OptionFile(
+                                "cert-file",
+                                certificates.certificateFile("server").toString()),
+                        new OptionFile(
+                                "key-file", certificates.keyFile("server").toString())),
                 TlsRules.NONE.calling(),
                 new OptionFile(
                         "trusted-ca-file",
-                        needsCertificates ? certificates.crt("authority").toString() : ""),
+                        needsCertificates
+                                ? certificates.certificateFile("authority").toString()
+                                : ""),
                 new OptionFile("client-crl-file", revoked),
                 needsCertificates,
                 names,
@@ -112,14 +117,14 @@ class TlsPortTest {
     }
 
     /** Starts a TLS echo server and returns its port. */
-    private int serve(TlsRules rules) {
-        return serve(rules, Encryption.DEFAULTS);
+    private int startEchoServer(TlsRules rules) {
+        return startEchoServer(rules, Encryption.DEFAULTS);
     }
 
-    private int serve(TlsRules rules, Encryption encryption) {
+    private int startEchoServer(TlsRules rules, Encryption encryption) {
         SslContext context =
                 TlsPort.open(rules, encryption, directory, List.of()).forClients();
-        Executor beside = handshakes;
+        Executor executor = handshakes;
         Channel port = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -127,7 +132,7 @@ class TlsPortTest {
                     @Override
                     protected void initChannel(Channel channel) {
                         channel.pipeline()
-                                .addLast(context.newHandler(channel.alloc(), "127.0.0.1", 1, beside))
+                                .addLast(context.newHandler(channel.alloc(), "127.0.0.1", 1, executor))
                                 .addLast(new ChannelInboundHandlerAdapter() {
                                     @Override
                                     public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -149,131 +154,139 @@ class TlsPortTest {
 
     private static SSLSocket connect(int port, SSLContext client) throws IOException {
         SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 
-    private static void assertAnswers(Socket socket) throws IOException {
+    private static void assertEchoes(Socket socket) throws IOException {
         socket.getOutputStream().write(7);
         assertThat(socket.getInputStream().read()).isEqualTo(7);
     }
 
     private static void assertServed(int port, SSLContext client) throws IOException {
         try (SSLSocket socket = connect(port, client)) {
-            assertAnswers(socket);
+            assertEchoes(socket);
         }
     }
 
-    private static void assertTurnedAway(int port, SSLContext client) {
+    private static void assertRejected(int port, SSLContext client) {
         assertThatExceptionOfType(IOException.class).isThrownBy(() -> assertServed(port, client));
     }
 
-    private static X509Certificate shown(SSLSocket socket) throws IOException {
+    private static X509Certificate serverCertificate(SSLSocket socket) throws IOException {
         return (X509Certificate) socket.getSession().getPeerCertificates()[0];
     }
 
     @Test
-    void clients_need_a_certificate_of_the_authority_where_one_is_asked_for() throws Exception {
-        int port = serve(rules(true, List.of(), List.of(), ""));
+    void mutual_tls_requires_a_certificate_from_the_trusted_ca() throws Exception {
+        int port = startEchoServer(tlsRules(true, List.of(), List.of(), ""));
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         // Signed by a different CA with the same name.
-        X509Bundle stranger = new Certificates(elsewhere, "authority").sign("stranger");
+        X509Bundle untrusted = new Certificates(elsewhere, "authority").sign("stranger");
 
-        assertServed(port, certificates.client(certificates.sign("alice")));
+        assertServed(port, certificates.clientContext(certificates.sign("alice")));
 
-        assertTurnedAway(port, certificates.client());
-        awaitSaid("rejected connection on client endpoint: TLS handshake with a client failed:"
+        assertRejected(port, certificates.clientContext());
+        awaitLogMessage("rejected connection on client endpoint: TLS handshake with a client failed:"
                 + " remote=127.0.0.1 cause=the remote side did not"
                 + " present the required certificate");
-        assertTurnedAway(port, certificates.client(stranger));
-        awaitSaid("'CN=stranger'", "is not signed by a CA in --trusted-ca-file " + certificates.crt("authority"));
+        assertRejected(port, certificates.clientContext(untrusted));
+        awaitLogMessage(
+                "'CN=stranger'",
+                "is not signed by a CA in --trusted-ca-file " + certificates.certificateFile("authority"));
     }
 
     @Test
-    void an_authority_can_be_followed_by_a_new_one_of_the_same_name() throws Exception {
-        int port = serve(rules(true, List.of(), List.of(), ""));
-        SSLContext old = certificates.client(certificates.sign("old"));
+    void ca_can_be_rotated_to_a_new_one_with_the_same_name() throws Exception {
+        int port = startEchoServer(tlsRules(true, List.of(), List.of(), ""));
+        SSLContext old = certificates.clientContext(certificates.sign("old"));
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Certificates next = new Certificates(elsewhere, "authority");
         X509Bundle renewed = next.sign("new");
 
         Files.writeString(
-                certificates.crt("authority"), Files.readString(next.crt("authority")), StandardOpenOption.APPEND);
+                certificates.certificateFile("authority"),
+                Files.readString(next.certificateFile("authority")),
+                StandardOpenOption.APPEND);
 
         assertServed(port, old);
-        assertServed(port, certificates.client(renewed));
+        assertServed(port, certificates.clientContext(renewed));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void a_revoked_certificate_does_not_count_from_the_next_connection_on(String version) throws Exception {
+    void revoked_certificate_is_rejected_on_new_connections(String version) throws Exception {
         X509Bundle alice = certificates.sign("alice");
         // Reusing this context makes the client try TLS session resumption.
-        SSLContext client = certificates.client(alice);
+        SSLContext client = certificates.clientContext(alice);
         Path revoked = certificates.revoke();
-        int port = serve(
-                rules(true, List.of(), List.of(), revoked.toString()),
+        int port = startEchoServer(
+                tlsRules(true, List.of(), List.of(), revoked.toString()),
                 new Encryption(TlsRules.NONE, TlsRules.NONE, List.of(version), List.of(), 1));
         try (SSLSocket before = connect(port, client)) {
-            assertAnswers(before);
+            assertEchoes(before);
             assertServed(port, client);
 
             certificates.revoke(alice);
 
-            assertTurnedAway(port, client);
-            assertAnswers(before);
-            awaitSaid("'CN=alice'", "is revoked by --client-crl-file " + revoked);
+            assertRejected(port, client);
+            assertEchoes(before);
+            awaitLogMessage("'CN=alice'", "is revoked by --client-crl-file " + revoked);
         }
     }
 
     @Test
-    void only_allowed_names_get_in() throws Exception {
-        SSLContext alice = certificates.client(certificates.sign("alice", some -> some.addSanDnsName("a.example")));
-        SSLContext bob = certificates.client(certificates.sign("bob", some -> some.addSanDnsName("b.example")));
-        int byName = serve(rules(true, List.of("carol", "alice"), List.of(), ""));
-        int byHost = serve(rules(true, List.of(), List.of("b.example"), ""));
+    void only_allowed_common_names_and_host_names_are_accepted() throws Exception {
+        SSLContext alice =
+                certificates.clientContext(certificates.sign("alice", builder -> builder.addSanDnsName("a.example")));
+        SSLContext bob =
+                certificates.clientContext(certificates.sign("bob", builder -> builder.addSanDnsName("b.example")));
+        int byName = startEchoServer(tlsRules(true, List.of("carol", "alice"), List.of(), ""));
+        int byHost = startEchoServer(tlsRules(true, List.of(), List.of("b.example"), ""));
 
         assertServed(byName, alice);
-        assertTurnedAway(byName, bob);
+        assertRejected(byName, bob);
         assertServed(byHost, bob);
-        assertTurnedAway(byHost, alice);
+        assertRejected(byHost, alice);
     }
 
     @Test
-    void a_new_certificate_is_shown_at_once_and_old_connections_go_on() throws Exception {
-        int port = serve(rules(false, List.of(), List.of(), ""));
-        SSLContext client = certificates.client();
+    void renewed_certificate_is_used_immediately_and_open_connections_survive() throws Exception {
+        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
+        SSLContext client = certificates.clientContext();
         try (SSLSocket before = connect(port, client)) {
-            assertAnswers(before);
+            assertEchoes(before);
 
             X509Bundle renewed = certificates.sign("server");
 
-            try (SSLSocket after = connect(port, certificates.client())) {
-                assertThat(shown(after)).isEqualTo(renewed.getCertificate()).isNotEqualTo(shown(before));
+            try (SSLSocket after = connect(port, certificates.clientContext())) {
+                assertThat(serverCertificate(after))
+                        .isEqualTo(renewed.getCertificate())
+                        .isNotEqualTo(serverCertificate(before));
             }
-            assertAnswers(before);
+            assertEchoes(before);
         }
     }
 
     @Test
-    void a_certificate_that_should_have_been_renewed_is_warned_of() throws Exception {
+    void certificate_close_to_expiry_logs_a_warning() throws Exception {
         Instant now = Instant.now();
         certificates.sign(
                 "server",
-                some -> some.addSanIpAddress("127.0.0.1")
+                builder -> builder.addSanIpAddress("127.0.0.1")
                         .notBefore(now.minus(91, ChronoUnit.DAYS))
                         .notAfter(now.plus(9, ChronoUnit.DAYS)));
 
-        assertServed(serve(rules(false, List.of(), List.of(), "")), certificates.client());
+        assertServed(startEchoServer(tlsRules(false, List.of(), List.of(), "")), certificates.clientContext());
 
-        awaitSaid(
-                "certificate expires soon: --cert-file " + certificates.crt("server") + " expires at ",
+        awaitLogMessage(
+                "certificate expires soon: --cert-file " + certificates.certificateFile("server") + " expires at ",
                 "replace the file");
     }
 
     /** Kubernetes updates a mounted secret by swapping a directory symlink that the file symlinks point through. */
     @Test
-    void files_that_are_replaced_behind_a_link_count() throws Exception {
+    void certificate_is_reloaded_when_a_symlink_is_swapped() throws Exception {
         Path old = Files.createDirectory(directory.resolve("old"));
         Path next = Files.createDirectory(directory.resolve("next"));
         for (String name : List.of("server.crt", "server.key")) {
@@ -281,39 +294,39 @@ class TlsPortTest {
             Files.createSymbolicLink(directory.resolve(name), Path.of("..data", name));
         }
         Files.createSymbolicLink(directory.resolve("..data"), old);
-        int port = serve(rules(false, List.of(), List.of(), ""));
-        assertServed(port, certificates.client());
+        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
+        assertServed(port, certificates.clientContext());
         X509Bundle renewed = certificates.sign("renewed");
-        Files.move(certificates.crt("renewed"), next.resolve("server.crt"));
-        Files.move(certificates.key("renewed"), next.resolve("server.key"));
+        Files.move(certificates.certificateFile("renewed"), next.resolve("server.crt"));
+        Files.move(certificates.keyFile("renewed"), next.resolve("server.key"));
 
         Files.createSymbolicLink(directory.resolve("..tmp"), next);
         Files.move(directory.resolve("..tmp"), directory.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
 
-        try (SSLSocket after = connect(port, certificates.client())) {
-            assertThat(shown(after)).isEqualTo(renewed.getCertificate());
+        try (SSLSocket after = connect(port, certificates.clientContext())) {
+            assertThat(serverCertificate(after)).isEqualTo(renewed.getCertificate());
         }
     }
 
     @Test
-    void a_broken_file_changes_nothing_and_is_mentioned_once() throws Exception {
-        int port = serve(rules(false, List.of(), List.of(), ""));
+    void invalid_replacement_certificate_is_ignored_and_logged_once() throws Exception {
+        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
 
-        Files.writeString(certificates.crt("server"), "nonsense");
+        Files.writeString(certificates.certificateFile("server"), "nonsense");
 
-        assertServed(port, certificates.client());
-        assertServed(port, certificates.client());
-        assertThat(said().stream().filter(line -> line.startsWith("cannot reload changed TLS files")))
+        assertServed(port, certificates.clientContext());
+        assertServed(port, certificates.clientContext());
+        assertThat(logMessages().stream().filter(line -> line.startsWith("cannot reload changed TLS files")))
                 .singleElement()
                 .asString()
-                .contains("--cert-file " + certificates.crt("server") + " contains no PEM data");
+                .contains("--cert-file " + certificates.certificateFile("server") + " contains no PEM data");
     }
 
     @Test
-    void who_calls_a_host_that_is_not_in_the_certificate_is_told_apart() throws Exception {
-        certificates.sign("server", some -> some.addSanDnsName("n1.example"));
-        int port = serve(rules(false, List.of(), List.of(), ""));
-        SSLContext client = certificates.client();
+    void client_side_host_name_mismatch_is_explained_in_the_log() throws Exception {
+        certificates.sign("server", builder -> builder.addSanDnsName("n1.example"));
+        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
+        SSLContext client = certificates.clientContext();
 
         assertThatExceptionOfType(IOException.class).isThrownBy(() -> {
             try (SSLSocket socket = connect(port, client)) {
@@ -324,45 +337,47 @@ class TlsPortTest {
             }
         });
 
-        awaitSaid(
+        awaitLogMessage(
                 "rejected the certificate",
                 "for n1.example, and the client connected to 127.0.0.1, which the certificate does not cover");
     }
 
     @Test
-    void who_is_called_must_have_a_certificate_for_that_host() throws Exception {
-        TlsRules rules = rules(true, List.of(), List.of(), "");
-        certificates.sign("server", some -> some.addSanIpAddress("127.0.0.1"));
-        int port = serve(rules);
+    void outbound_connection_verifies_the_host_name_and_ca() throws Exception {
+        TlsRules rules = tlsRules(true, List.of(), List.of(), "");
+        certificates.sign("server", builder -> builder.addSanIpAddress("127.0.0.1"));
+        int port = startEchoServer(rules);
 
-        assertThat(call(rules, "127.0.0.1", port).isSuccess()).isTrue();
-        assertThat(call(rules, "my_host", port).cause())
+        assertThat(connectAsPeer(rules, "127.0.0.1", port).isSuccess()).isTrue();
+        assertThat(connectAsPeer(rules, "my_host", port).cause())
                 .hasMessageContaining("'CN=server' for 127.0.0.1 is not valid for my_host, the host that this member"
                         + " connected to");
         Files.copy(
-                new Certificates(directory, "strangers").crt("strangers"),
-                certificates.crt("authority"),
+                new Certificates(directory, "strangers").certificateFile("strangers"),
+                certificates.certificateFile("authority"),
                 StandardCopyOption.REPLACE_EXISTING);
-        assertThat(call(rules, "127.0.0.1", port).cause())
+        assertThat(connectAsPeer(rules, "127.0.0.1", port).cause())
                 .hasMessageContaining("is not signed by a CA in --trusted-ca");
     }
 
     @Test
-    void what_has_expired_is_said_of_ones_own_certificate_and_those_of_others() throws Exception {
+    void expired_server_and_client_certificates_are_logged() throws Exception {
         Instant yesterday = Instant.now().minus(1, ChronoUnit.DAYS);
-        X509Bundle old = certificates.sign("alice", some -> some.notAfter(yesterday));
-        certificates.sign("server", some -> some.addSanIpAddress("127.0.0.1").notAfter(yesterday));
+        X509Bundle old = certificates.sign("alice", builder -> builder.notAfter(yesterday));
+        certificates.sign(
+                "server", builder -> builder.addSanIpAddress("127.0.0.1").notAfter(yesterday));
 
-        int port = serve(rules(true, List.of(), List.of(), ""));
+        int port = startEchoServer(tlsRules(true, List.of(), List.of(), ""));
 
-        awaitSaid("certificate has expired", "--cert-file " + certificates.crt("server") + " expired at ");
+        awaitLogMessage(
+                "certificate has expired", "--cert-file " + certificates.certificateFile("server") + " expired at ");
         certificates.sign("server");
-        assertTurnedAway(port, certificates.client(old));
-        awaitSaid("the certificate 'CN=alice' for no host expired at ");
+        assertRejected(port, certificates.clientContext(old));
+        awaitLogMessage("the certificate 'CN=alice' for no host expired at ");
     }
 
     /** Connects to the loopback port as a peer would, and verifies the server's certificate against {@code host}. */
-    private Future<Channel> call(TlsRules rules, String host, int port) {
+    private Future<Channel> connectAsPeer(TlsRules rules, String host, int port) {
         SslContext context =
                 TlsPort.open(rules, Encryption.DEFAULTS, directory, List.of()).clientContext();
         SslHandler tls = context.newHandler(ByteBufAllocator.DEFAULT, host, port);
@@ -375,8 +390,8 @@ class TlsPortTest {
     }
 
     @Test
-    void who_speaks_plain_text_is_mentioned_and_who_only_knocks_is_not() throws Exception {
-        int port = serve(rules(false, List.of(), List.of(), ""));
+    void plaintext_request_logs_a_warning_but_an_empty_connection_does_not() throws Exception {
+        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
         try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
             assertThat(probe.isConnected()).isTrue();
         }
@@ -384,7 +399,7 @@ class TlsPortTest {
         try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
             plain.getOutputStream()
                     .write("GET /health HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
-            awaitSaid("the remote side does not use TLS, which this port requires");
+            awaitLogMessage("the remote side does not use TLS, which this port requires");
         }
 
         assertThat(log.list.stream()
@@ -393,7 +408,7 @@ class TlsPortTest {
     }
 
     @Test
-    void a_member_makes_a_certificate_for_itself_and_keeps_it() throws Exception {
+    void auto_tls_generates_a_certificate_and_reuses_it() throws Exception {
         TlsRules automatic = new TlsRules(
                 TlsRules.NONE.own(),
                 TlsRules.NONE.calling(),
@@ -404,16 +419,16 @@ class TlsPortTest {
                 List.of(),
                 false,
                 true);
-        int port = serve(automatic);
-        int again = serve(automatic);
+        int port = startEchoServer(automatic);
+        int again = startEchoServer(automatic);
         SSLContext trusting = SSLContext.getInstance("TLS");
         trusting.init(null, io.netty.handler.ssl.util.InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
 
-        try (SSLSocket one = connect(port, trusting);
-                SSLSocket other = connect(again, trusting)) {
-            assertAnswers(one);
-            assertThat(SubjectAltNames.of(shown(one))).contains("localhost", "127.0.0.1");
-            assertThat(shown(other)).isEqualTo(shown(one));
+        try (SSLSocket first = connect(port, trusting);
+                SSLSocket second = connect(again, trusting)) {
+            assertEchoes(first);
+            assertThat(SubjectAltNames.of(serverCertificate(first))).contains("localhost", "127.0.0.1");
+            assertThat(serverCertificate(second)).isEqualTo(serverCertificate(first));
         }
     }
 }

@@ -51,17 +51,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members that use TLS for client and peer connections. */
 class TlsTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     @TempDir
     private Path directory;
 
-    private final List<OneMember> members = new ArrayList<>();
+    private final List<TlsMember> members = new ArrayList<>();
     private Certificates certificates;
     private X509Bundle alice;
 
     @BeforeEach
-    void sign() throws Exception {
+    void createCertificates() throws Exception {
         certificates = new Certificates(directory, "authority");
         certificates.sign("member");
         certificates.sign("caller");
@@ -70,18 +70,18 @@ class TlsTest {
 
     @AfterEach
     void stop() {
-        members.forEach(OneMember::close);
+        members.forEach(TlsMember::close);
     }
 
     /** A member in this process, and a client of it that has a certificate. */
-    private final class OneMember implements AutoCloseable {
+    private final class TlsMember implements AutoCloseable {
         private final String name;
         private final int port = FreePort.next();
         private final int peerPort = FreePort.next();
         private @Nullable Server server;
         private @Nullable ManagedChannel channel;
 
-        OneMember(String name) {
+        TlsMember(String name) {
             this.name = name;
             members.add(this);
         }
@@ -90,35 +90,36 @@ class TlsTest {
             return name + "=https://127.0.0.1:" + peerPort;
         }
 
-        void start(String cluster, String... more) throws Exception {
+        void start(String cluster, String... extraOptions) throws Exception {
             List<String> options = new ArrayList<>(List.of(
                     "--name=" + name,
                     "--data-dir=" + directory.resolve(name),
                     "--listen-client-urls=https://127.0.0.1:" + port,
                     "--listen-peer-urls=https://127.0.0.1:" + peerPort,
                     "--initial-cluster=" + cluster,
-                    "--cert-file=" + certificates.crt("member"),
-                    "--key-file=" + certificates.key("member"),
+                    "--cert-file=" + certificates.certificateFile("member"),
+                    "--key-file=" + certificates.keyFile("member"),
                     "--client-cert-auth",
-                    "--trusted-ca-file=" + certificates.crt("authority")));
-            options.addAll(List.of(more));
+                    "--trusted-ca-file=" + certificates.certificateFile("authority")));
+            options.addAll(List.of(extraOptions));
             server = Server.start(Settings.parse(options.toArray(String[]::new)));
-            ChannelCredentials own = TlsChannelCredentials.newBuilder()
+            ChannelCredentials credentials = TlsChannelCredentials.newBuilder()
                     .keyManager(
-                            certificates.crt("alice").toFile(),
-                            certificates.key("alice").toFile())
-                    .trustManager(certificates.crt("authority").toFile())
+                            certificates.certificateFile("alice").toFile(),
+                            certificates.keyFile("alice").toFile())
+                    .trustManager(certificates.certificateFile("authority").toFile())
                     .build();
-            channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, own).build();
+            channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, credentials)
+                    .build();
         }
 
-        void startWithPeerCertificates(String cluster, String... more) throws Exception {
+        void startWithPeerCertificates(String cluster, String... extraOptions) throws Exception {
             List<String> options = new ArrayList<>(List.of(
-                    "--peer-cert-file=" + certificates.crt("member"),
-                    "--peer-key-file=" + certificates.key("member"),
+                    "--peer-cert-file=" + certificates.certificateFile("member"),
+                    "--peer-key-file=" + certificates.keyFile("member"),
                     "--peer-client-cert-auth",
-                    "--peer-trusted-ca-file=" + certificates.crt("authority")));
-            options.addAll(List.of(more));
+                    "--peer-trusted-ca-file=" + certificates.certificateFile("authority")));
+            options.addAll(List.of(extraOptions));
             start(cluster, options.toArray(String[]::new));
         }
 
@@ -129,28 +130,28 @@ class TlsTest {
         void put(String key) {
             var unused = KVGrpc.newBlockingStub(channel())
                     .withWaitForReady()
-                    .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .put(PutRequest.newBuilder().setKey(utf8(key)).build());
         }
 
-        boolean has(String key) {
+        boolean hasKey(String key) {
             return KVGrpc.newBlockingStub(channel())
-                            .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                            .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                             .range(RangeRequest.newBuilder().setKey(utf8(key)).build())
                             .getCount()
                     == 1;
         }
 
-        boolean leads() {
+        boolean isLeader() {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel())
-                    .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());
             return status.getLeader() == status.getHeader().getMemberId();
         }
 
         List<Member> members() {
             return ClusterGrpc.newBlockingStub(channel())
-                    .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .memberList(MemberListRequest.getDefaultInstance())
                     .getMembersList();
         }
@@ -168,7 +169,7 @@ class TlsTest {
     private HttpClient http(HttpClient.Version version) throws Exception {
         return HttpClient.newBuilder()
                 .version(version)
-                .sslContext(certificates.client(alice))
+                .sslContext(certificates.clientContext(alice))
                 .build();
     }
 
@@ -178,7 +179,7 @@ class TlsTest {
 
     @Test
     void one_port_serves_grpc_and_both_versions_of_http() throws Exception {
-        OneMember member = new OneMember("n1");
+        TlsMember member = new TlsMember("n1");
         int plain = FreePort.next();
         String urls = "https://127.0.0.1:" + member.port + ",http://127.0.0.1:" + plain;
         member.startWithPeerCertificates(member.peerUrl(), "--listen-client-urls=" + urls);
@@ -206,7 +207,8 @@ class TlsTest {
                         .send(range, HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("\"count\":\"1\"");
-        assertThat(firstWords("wss://127.0.0.1:" + member.port + "/v3/watch")).contains("\"created\":true");
+        assertThat(firstWatchResponse("wss://127.0.0.1:" + member.port + "/v3/watch"))
+                .contains("\"created\":true");
         assertThat(http(HttpClient.Version.HTTP_1_1)
                         .send(
                                 get("https://127.0.0.1:" + member.peerPort + "/members"),
@@ -216,8 +218,8 @@ class TlsTest {
     }
 
     @Test
-    void a_port_that_is_listed_with_both_schemes_serves_both() throws Exception {
-        OneMember member = new OneMember("n1");
+    void port_that_is_listed_with_both_schemes_serves_both() throws Exception {
+        TlsMember member = new TlsMember("n1");
         String address = "127.0.0.1:" + member.port;
         member.startWithPeerCertificates(
                 member.peerUrl(),
@@ -237,7 +239,7 @@ class TlsTest {
                     .as("the host name is checked without TLS")
                     .isEqualTo(421);
         }
-        assertThat(firstWords("wss://" + address + "/v3/watch")).contains("\"created\":true");
+        assertThat(firstWatchResponse("wss://" + address + "/v3/watch")).contains("\"created\":true");
         ManagedChannel plain = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
                 .build();
         try {
@@ -248,16 +250,17 @@ class TlsTest {
         } finally {
             plain.shutdownNow();
         }
-        HttpClient withoutCertificate =
-                HttpClient.newBuilder().sslContext(certificates.client(null)).build();
+        HttpClient withoutCertificate = HttpClient.newBuilder()
+                .sslContext(certificates.clientContext(null))
+                .build();
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> withoutCertificate.send(
                         get("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding()));
     }
 
     @Test
-    void by_which_name_a_member_is_called_is_looked_at_in_plain_text_only() throws Exception {
-        OneMember member = new OneMember("n1");
+    void host_whitelist_applies_only_to_plaintext_connections() throws Exception {
+        TlsMember member = new TlsMember("n1");
         int plain = FreePort.next();
         String urls = "https://127.0.0.1:" + member.port + ",http://127.0.0.1:" + plain;
         member.startWithPeerCertificates(
@@ -276,8 +279,8 @@ class TlsTest {
     }
 
     @Test
-    void a_watch_as_json_ends_with_its_client_over_http_2_too() throws Exception {
-        OneMember member = new OneMember("n1");
+    void json_watch_over_http_2_is_cancelled_when_the_client_closes_it() throws Exception {
+        TlsMember member = new TlsMember("n1");
         int plain = FreePort.next();
         member.startWithPeerCertificates(member.peerUrl(), "--listen-metrics-urls=http://127.0.0.1:" + plain);
         HttpRequest watch = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + member.port + "/v3/watch"))
@@ -297,7 +300,7 @@ class TlsTest {
     private static void awaitWatchers(int metricsPort, int count) {
         HttpRequest metrics = get("http://127.0.0.1:" + metricsPort + "/metrics");
         Awaitility.await(count + " watchers")
-                .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .until(() -> HttpClient.newHttpClient()
                         .send(metrics, HttpResponse.BodyHandlers.ofLines())
                         .body()
@@ -305,7 +308,7 @@ class TlsTest {
     }
 
     /** Creates a watch over a WebSocket and returns the first response. */
-    private String firstWords(String url) throws Exception {
+    private String firstWatchResponse(String url) throws Exception {
         CompletableFuture<String> first = new CompletableFuture<>();
         WebSocket socket = http(HttpClient.Version.HTTP_1_1)
                 .newWebSocketBuilder()
@@ -316,44 +319,44 @@ class TlsTest {
                         return null;
                     }
                 })
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         try {
             var unused = socket.sendText("{\"create_request\":{\"key\":\"YQ==\"}}", true);
-            return first.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } finally {
             socket.abort();
         }
     }
 
     @Test
-    void three_members_with_certificates_go_on_when_their_leader_stops() throws Exception {
-        List<OneMember> three = List.of(new OneMember("n1"), new OneMember("n2"), new OneMember("n3"));
-        String cluster = String.join(",", three.stream().map(OneMember::peerUrl).toList());
-        for (OneMember member : three) {
+    void cluster_with_peer_certificates_survives_a_leader_stop() throws Exception {
+        List<TlsMember> three = List.of(new TlsMember("n1"), new TlsMember("n2"), new TlsMember("n3"));
+        String cluster = String.join(",", three.stream().map(TlsMember::peerUrl).toList());
+        for (TlsMember member : three) {
             member.startWithPeerCertificates(
                     cluster,
-                    "--peer-client-cert-file=" + certificates.crt("caller"),
-                    "--peer-client-key-file=" + certificates.key("caller"),
+                    "--peer-client-cert-file=" + certificates.certificateFile("caller"),
+                    "--peer-client-key-file=" + certificates.keyFile("caller"),
                     "--peer-cert-allowed-cn=caller,member");
         }
         eventually(() -> three.get(0).put("before"));
-        assertThat(three).allMatch(member -> member.has("before"));
-        OneMember leader = Awaitility.await()
-                .until(() -> three.stream().filter(OneMember::leads).findFirst(), Optional::isPresent)
+        assertThat(three).allMatch(member -> member.hasKey("before"));
+        TlsMember leader = Awaitility.await()
+                .until(() -> three.stream().filter(TlsMember::isLeader).findFirst(), Optional::isPresent)
                 .orElseThrow();
 
         leader.close();
 
-        OneMember next = three.get((three.indexOf(leader) + 1) % 3);
+        TlsMember next = three.get((three.indexOf(leader) + 1) % 3);
         eventually(() -> next.put("after"));
-        assertThat(next.has("before")).isTrue();
+        assertThat(next.hasKey("before")).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_member_joins_others_that_speak_tls(boolean withCertificates) throws Exception {
-        OneMember first = new OneMember("n1");
-        OneMember second = new OneMember("n2");
+    void new_member_joins_a_cluster_with_peer_tls(boolean withCertificates) throws Exception {
+        TlsMember first = new TlsMember("n1");
+        TlsMember second = new TlsMember("n2");
         String both = first.peerUrl() + "," + second.peerUrl();
         if (withCertificates) {
             first.startWithPeerCertificates(first.peerUrl());
@@ -362,7 +365,7 @@ class TlsTest {
         }
         first.put("a");
         var unused = ClusterGrpc.newBlockingStub(first.channel())
-                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .memberAdd(MemberAddRequest.newBuilder()
                         .addPeerURLs("https://127.0.0.1:" + second.peerPort)
                         .build());
@@ -374,9 +377,9 @@ class TlsTest {
         }
 
         Awaitility.await("the new member catches up")
-                .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .ignoreExceptions()
-                .until(() -> second.has("a"));
+                .until(() -> second.hasKey("a"));
         assertThat(second.members())
                 .allSatisfy(member -> assertThat(member.getPeerURLs(0)).startsWith("https://"));
     }

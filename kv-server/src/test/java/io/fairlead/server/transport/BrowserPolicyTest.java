@@ -48,7 +48,7 @@ class BrowserPolicyTest {
                 "POST /etcdserverpb.KV/Put HTTP/1.1|" + FOREIGN + "Content-Type: application/grpc-web|",
                 "GET /v3/watch HTTP/1.1|" + FOREIGN + "Upgrade: websocket|Connection: Upgrade|"
             })
-    void pages_of_other_origins_are_rejected(String request) throws IOException {
+    void cross_origin_requests_are_rejected(String request) throws IOException {
         assertThat(status(request)).isEqualTo(403);
     }
 
@@ -76,7 +76,7 @@ class BrowserPolicyTest {
                 GET + "Host: [::1]:PORT|" + BROWSER + "Origin: http://[::1]:PORT|",
                 GET + "Host: localhost:PORT|" + BROWSER + "Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: navigate|"
             })
-    void programs_own_pages_and_links_are_served(String request) throws IOException {
+    void non_browser_same_origin_and_navigation_requests_are_accepted(String request) throws IOException {
         assertThat(status(request)).isEqualTo(200);
     }
 

@@ -26,7 +26,7 @@ class ConnectionLimiterTest {
     }
 
     @Test
-    void an_unused_connection_is_replaced_first_then_an_idle_one_and_never_a_busy_one() {
+    void connection_limit_evicts_unused_then_idle_but_never_busy_connections() {
         EmbeddedChannel idle = connect();
         ConnectionLimiter.of(idle).setIdle(false);
         ConnectionLimiter.of(idle).setIdle(true);
@@ -41,7 +41,7 @@ class ConnectionLimiterTest {
     }
 
     @Test
-    void the_limit_leaves_descriptors_for_the_log_and_the_store() {
+    void connection_limit_reserves_file_descriptors_for_the_log_and_the_store() {
         assertThat(ConnectionLimiter.limitFor(512, 8_000)).isEqualTo(192);
         assertThat(ConnectionLimiter.limitFor(4_096, 8_000)).isEqualTo(2_816);
         assertThat(ConnectionLimiter.limitFor(65_536, 8_000)).isEqualTo(8_000);

@@ -1,9 +1,9 @@
 package io.fairlead.server.transport;
 
+import static io.fairlead.server.transport.FrameClient.awaitResult;
 import static io.fairlead.server.transport.FrameClient.call;
-import static io.fairlead.server.transport.FrameClient.framed;
-import static io.fairlead.server.transport.FrameClient.get;
 import static io.fairlead.server.transport.FrameClient.request;
+import static io.fairlead.server.transport.FrameClient.toGrpcFrame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,18 +72,18 @@ class ConnectionsTest {
     }
 
     private static Buffer message() {
-        return framed(PutRequest.newBuilder().setLease(1).build());
+        return toGrpcFrame(PutRequest.newBuilder().setLease(1).build());
     }
 
     @Test
-    void a_client_that_cancels_many_calls_keeps_its_connection() throws Exception {
+    void client_that_cancels_many_calls_keeps_its_connection() throws Exception {
         HttpClient client = frames.client();
         HttpConnection first = null;
         for (int i = 0; i < 1000; i++) {
             HttpClientRequest request = request(client, "Later");
             first = first == null ? request.connection() : first;
-            get(request.write(message()));
-            get(request.reset(8));
+            awaitResult(request.write(message()));
+            awaitResult(request.reset(8));
         }
 
         HttpClientRequest request = request(client, "Echo");
@@ -92,35 +92,35 @@ class ConnectionsTest {
     }
 
     @Test
-    void a_connection_carries_as_many_streams_as_its_client_wants() throws Exception {
+    void connection_allows_unlimited_concurrent_streams() throws Exception {
         HttpClient client = frames.client();
         List<Future<HttpClientResponse>> opened = new ArrayList<>();
         HttpConnection connection = request(client, "Chat").connection();
         for (int i = 0; i < 1000; i++) {
             HttpClientRequest request = request(client, "Chat");
             opened.add(request.response());
-            get(request.sendHead());
+            awaitResult(request.sendHead());
         }
 
         for (Future<HttpClientResponse> response : opened) {
-            get(response).exceptionHandler(closed -> {});
-            assertThat(get(response).request().connection()).isSameAs(connection);
+            awaitResult(response).exceptionHandler(closed -> {});
+            assertThat(awaitResult(response).request().connection()).isSameAs(connection);
         }
         assertThat(connection.remoteSettings().getMaxConcurrentStreams()).isEqualTo(0x7FFF_FFFFL);
     }
 
     @Test
-    void long_metadata_are_taken() throws Exception {
+    void large_grpc_metadata_is_accepted() throws Exception {
         HttpClientRequest request = request(frames.client(), "Echo").putHeader("token", "x".repeat(1 << 20));
 
         assertThat(call(request, message()).status()).isEqualTo("0");
     }
 
     @Test
-    void pings_are_answered_however_often_they_come() throws Exception {
+    void frequent_pings_are_all_acknowledged() throws Exception {
         byte[] ping = {0, 0, 8, 6, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
         int pongs = 0;
-        try (Socket client = speakHttp2(frames.port());
+        try (Socket client = openHttp2Socket(frames.port());
                 DataInputStream in = new DataInputStream(client.getInputStream())) {
             for (int i = 0; i < 500; i++) {
                 client.getOutputStream().write(ping);
@@ -138,7 +138,7 @@ class ConnectionsTest {
     }
 
     /** Opens a socket and sends the HTTP/2 preface and settings. The socket does not respond to pings. */
-    private static Socket speakHttp2(int port) throws IOException {
+    private static Socket openHttp2Socket(int port) throws IOException {
         Socket client = new Socket(InetAddress.getLoopbackAddress(), port);
         // Use a single write, because a server with a short keepalive could close the connection between two.
         client.getOutputStream()
@@ -159,19 +159,19 @@ class ConnectionsTest {
     }
 
     @Test
-    void a_server_that_stops_lets_calls_end_and_ends_streams() throws Exception {
+    void graceful_shutdown_completes_unary_calls_and_ends_streams() throws Exception {
         HttpClient client = frames.client();
         HttpClientRequest stream = request(client, "Chat");
         Future<HttpClientResponse> streamed = stream.response();
-        get(stream.sendHead());
-        HttpClientResponse chat = get(streamed);
+        awaitResult(stream.sendHead());
+        HttpClientResponse chat = awaitResult(streamed);
         CompletableFuture<String> chatStatus = new CompletableFuture<>();
         chat.endHandler(end -> chatStatus.complete(chat.getTrailer("grpc-status")));
         HttpClientRequest later = request(client, "Later");
         CompletableFuture<Object> goAway = new CompletableFuture<>();
         later.connection().goAwayHandler(goAway::complete);
-        Thread closing = new Thread(frames.frontEnd()::close);
-        CompletableFuture<FrameClient.Answer> answer = CompletableFuture.supplyAsync(() -> {
+        Thread closing = new Thread(frames.server()::close);
+        CompletableFuture<FrameClient.GrpcResponse> response = CompletableFuture.supplyAsync(() -> {
             try {
                 return call(later, message());
             } catch (Exception e) {
@@ -185,32 +185,33 @@ class ConnectionsTest {
         assertThat(chatStatus.join()).isEqualTo("14");
         waiting.remove().send(new byte[3]);
 
-        assertThat(answer.join().body().length()).isEqualTo(8);
+        assertThat(response.join().body().length()).isEqualTo(8);
         closing.join();
     }
 
     @Test
-    void a_client_that_vanished_is_found_out() throws Exception {
+    void client_that_ignores_keepalive_pings_is_disconnected() throws Exception {
         Vertx vertx = Vertx.vertx();
-        int port = serverThatAsksEvery(Duration.ofMillis(30), Duration.ofMillis(30), vertx);
+        int port = startServerWithKeepAlive(Duration.ofMillis(30), Duration.ofMillis(30), vertx);
 
-        try (Socket vanished = speakHttp2(port);
-                InputStream in = vanished.getInputStream()) {
+        try (Socket unresponsive = openHttp2Socket(port);
+                InputStream in = unresponsive.getInputStream()) {
             assertThat(in.readAllBytes()).isNotEmpty(); // The read returns when the server closes the connection.
         }
-        get(vertx.close());
+        awaitResult(vertx.close());
     }
 
     @Test
-    void a_client_that_only_listens_is_kept() throws Exception {
+    void idle_client_that_acknowledges_pings_stays_connected() throws Exception {
         Vertx vertx = Vertx.vertx();
-        int port = serverThatAsksEvery(Duration.ofMillis(10), Duration.ofMinutes(1), vertx);
+        int port = startServerWithKeepAlive(Duration.ofMillis(10), Duration.ofMinutes(1), vertx);
         HttpClient client = vertx.createHttpClient(new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false)
                 .setDefaultPort(port)
                 .setDefaultHost("127.0.0.1"));
-        HttpConnection connection = get(client.request(HttpMethod.GET, "/")).connection();
+        HttpConnection connection =
+                awaitResult(client.request(HttpMethod.GET, "/")).connection();
         AtomicInteger pings = new AtomicInteger();
         AtomicInteger closed = new AtomicInteger();
         connection.pingHandler(ping -> pings.incrementAndGet());
@@ -218,16 +219,17 @@ class ConnectionsTest {
 
         await().until(() -> pings.get() > 10);
         assertThat(closed).hasValue(0);
-        get(client.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
-        get(vertx.close());
+        awaitResult(
+                client.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
+        awaitResult(vertx.close());
     }
 
-    private static int serverThatAsksEvery(Duration silence, Duration patience, Vertx vertx) throws Exception {
-        return get(vertx.createHttpServer()
+    private static int startServerWithKeepAlive(Duration interval, Duration timeout, Vertx vertx) throws Exception {
+        return awaitResult(vertx.createHttpServer()
                         .connectionHandler(connection -> {
                             ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
                             KeepAliveHandler.install(
-                                    context, (Http2ConnectionHandler) context.handler(), silence, patience);
+                                    context, (Http2ConnectionHandler) context.handler(), interval, timeout);
                         })
                         .requestHandler(request -> request.response().end())
                         .listen(0, "127.0.0.1"))

@@ -43,12 +43,12 @@ class DeadlinesTest {
     }
 
     @Test
-    void a_client_that_reads_nothing_of_a_response_is_disconnected() throws Exception {
+    void client_that_reads_nothing_of_a_response_is_disconnected() throws Exception {
         long before = TransportLimits.UNREAD_SECONDS.timesExceeded();
         Vertx vertx = Vertx.vertx();
         Promise<Void> closed = Promise.promise();
         try (Socket socket = new Socket()) {
-            HttpServer server = FrameClient.get(vertx.createHttpServer()
+            HttpServer server = FrameClient.awaitResult(vertx.createHttpServer()
                     .requestHandler(request -> {
                         request.connection().closeHandler(closed::tryComplete);
                         new HttpResponseWriter(request, vertx.getOrCreateContext(), ClientMemory.of(budget), 50)
@@ -59,11 +59,11 @@ class DeadlinesTest {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.actualPort()));
             socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
 
-            FrameClient.get(closed.future());
+            FrameClient.awaitResult(closed.future());
 
             assertThat(TransportLimits.UNREAD_SECONDS.timesExceeded()).isGreaterThan(before);
         } finally {
-            FrameClient.get(vertx.close());
+            FrameClient.awaitResult(vertx.close());
         }
     }
 }

@@ -31,15 +31,15 @@ final class FrameClient {
     /** Keeps the clients referenced, because Vert.x closes clients that are garbage collected. */
     private final Queue<HttpClient> clients = new ConcurrentLinkedQueue<>();
 
-    private final Queue<String> pages = new ConcurrentLinkedQueue<>();
+    private final Queue<String> httpPaths = new ConcurrentLinkedQueue<>();
     private final int port;
-    private final TransportServer frontEnd;
+    private final TransportServer server;
 
     /** A response body with its gRPC status, which comes from either the headers or the trailers. */
-    record Answer(Buffer body, String status, String message) {}
+    record GrpcResponse(Buffer body, String status, String message) {}
 
     FrameClient(Rpcs rpcs, BooleanSupplier hasLeader) throws Exception {
-        GrpcDispatcher door = new GrpcDispatcher(
+        GrpcDispatcher dispatcher = new GrpcDispatcher(
                 rpcs,
                 ClientMemory.of(MemoryBudget.forHeap()),
                 Admission.EVERYBODY,
@@ -47,8 +47,8 @@ final class FrameClient {
                 hasLeader,
                 ELECTION_TIMEOUT);
         port = FreePort.next();
-        frontEnd = TransportServer.open(List.of(new HostPortUrl("127.0.0.1", port)), door, request -> {
-            pages.add(request.path());
+        server = TransportServer.open(List.of(new HostPortUrl("127.0.0.1", port)), dispatcher, request -> {
+            httpPaths.add(request.path());
             request.response().putTrailer("grpc-status", "0").end();
         });
     }
@@ -57,13 +57,13 @@ final class FrameClient {
         return port;
     }
 
-    TransportServer frontEnd() {
-        return frontEnd;
+    TransportServer server() {
+        return server;
     }
 
     /** Returns the paths of the received requests that were not gRPC calls. */
-    Queue<String> pages() {
-        return pages;
+    Queue<String> httpPaths() {
+        return httpPaths;
     }
 
     HttpClient client(Http2Settings settings) {
@@ -82,7 +82,7 @@ final class FrameClient {
     }
 
     static HttpClientRequest request(HttpClient client, String method) throws Exception {
-        return get(client.request(HttpMethod.POST, "/test/" + method))
+        return awaitResult(client.request(HttpMethod.POST, "/test/" + method))
                 .putHeader("content-type", "application/grpc")
                 .putHeader("te", "trailers")
                 .setChunked(true)
@@ -90,35 +90,35 @@ final class FrameClient {
     }
 
     /** Sends a request in the given pieces, and waits for the response. */
-    static Answer call(HttpClientRequest request, Buffer... pieces) throws Exception {
+    static GrpcResponse call(HttpClientRequest request, Buffer... pieces) throws Exception {
         // Attach the handler before sending the request, so that no part of the response is missed.
-        Future<Answer> answer = request.response()
+        Future<GrpcResponse> result = request.response()
                 .compose(response -> response.body().map(body -> {
-                    boolean early = response.headers().contains("grpc-status");
-                    return new Answer(
+                    boolean isTrailersOnly = response.headers().contains("grpc-status");
+                    return new GrpcResponse(
                             body,
-                            early ? response.getHeader("grpc-status") : response.getTrailer("grpc-status"),
+                            isTrailersOnly ? response.getHeader("grpc-status") : response.getTrailer("grpc-status"),
                             Objects.requireNonNullElse(response.getHeader("grpc-message"), ""));
                 }));
         for (Buffer piece : pieces) {
             // A write fails if the server has already rejected the call. The response then shows the reason.
-            get(request.write(piece).otherwiseEmpty());
+            awaitResult(request.write(piece).otherwiseEmpty());
         }
         request.end();
-        return get(answer);
+        return awaitResult(result);
     }
 
-    static Buffer framed(MessageLite message) {
+    static Buffer toGrpcFrame(MessageLite message) {
         byte[] bytes = message.toByteArray();
         return Buffer.buffer().appendByte((byte) 0).appendInt(bytes.length).appendBytes(bytes);
     }
 
-    static <T> T get(Future<T> future) throws Exception {
+    static <T> T awaitResult(Future<T> future) throws Exception {
         return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     void stop() throws Exception {
-        get(vertx.close());
-        frontEnd.close();
+        awaitResult(vertx.close());
+        server.close();
     }
 }

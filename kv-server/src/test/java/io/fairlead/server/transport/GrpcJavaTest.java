@@ -42,10 +42,10 @@ class GrpcJavaTest {
     private ManagedChannel channel;
 
     /** Echoes every request, and ends the stream when the client half-closes it. */
-    private final class Echo implements Requests<PutRequest> {
+    private final class EchoHandler implements Requests<PutRequest> {
         private final Responses responses;
 
-        private Echo(Responses responses) {
+        private EchoHandler(Responses responses) {
             this.responses = responses;
             opened.incrementAndGet();
         }
@@ -67,7 +67,7 @@ class GrpcJavaTest {
     }
 
     /** Records the responses and the final status of a call. */
-    private static final class Received implements StreamObserver<PutRequest> {
+    private static final class RecordingObserver implements StreamObserver<PutRequest> {
         private final List<PutRequest> messages = Collections.synchronizedList(new ArrayList<>());
         private final CompletableFuture<Status> status = new CompletableFuture<>();
 
@@ -91,7 +91,7 @@ class GrpcJavaTest {
     void start() throws Exception {
         Rpcs rpcs = new Rpcs();
         PutRequest empty = PutRequest.getDefaultInstance();
-        rpcs.<PutRequest>streaming("test/Echo", empty, empty, (caller, responses) -> new Echo(responses));
+        rpcs.<PutRequest>streaming("test/Echo", empty, empty, (caller, responses) -> new EchoHandler(responses));
         rpcs.<PutRequest>streaming("test/Count", empty, empty, (caller, responses) -> request -> {
             for (int i = 0; i < COUNT; i++) {
                 responses.send(put(i).toByteArray());
@@ -128,14 +128,14 @@ class GrpcJavaTest {
                 options);
     }
 
-    private StreamObserver<PutRequest> echo(CallOptions options, Received received) {
+    private StreamObserver<PutRequest> startEchoCall(CallOptions options, RecordingObserver received) {
         return ClientCalls.asyncBidiStreamingCall(call(channel, "Echo", MethodType.BIDI_STREAMING, options), received);
     }
 
     @Test
-    void both_sides_talk_at_once_and_end_well() throws Exception {
-        Received received = new Received();
-        StreamObserver<PutRequest> requests = echo(CallOptions.DEFAULT, received);
+    void bidirectional_stream_echoes_all_messages_and_ends_with_status_ok() throws Exception {
+        RecordingObserver received = new RecordingObserver();
+        StreamObserver<PutRequest> requests = startEchoCall(CallOptions.DEFAULT, received);
         for (int i = 0; i < COUNT; i++) {
             requests.onNext(put(i));
         }
@@ -150,20 +150,20 @@ class GrpcJavaTest {
     }
 
     @Test
-    void a_stream_of_answers_waits_for_a_slow_reader() {
-        Iterator<PutRequest> answers = ClientCalls.blockingServerStreamingCall(
+    void server_stream_delivers_all_messages_to_a_slow_reader() {
+        Iterator<PutRequest> responses = ClientCalls.blockingServerStreamingCall(
                 call(channel, "Count", MethodType.SERVER_STREAMING, CallOptions.DEFAULT), put(1));
 
         for (int i = 0; i < COUNT; i++) {
-            assertThat(answers.next()).isEqualTo(put(i));
+            assertThat(responses.next()).isEqualTo(put(i));
         }
-        assertThat(answers.hasNext()).isFalse();
+        assertThat(responses.hasNext()).isFalse();
     }
 
     @Test
-    void a_client_that_cancels_or_stops_waiting_leaves_nothing_behind() throws Exception {
-        Received cancelled = new Received();
-        StreamObserver<PutRequest> requests = echo(CallOptions.DEFAULT, cancelled);
+    void cancellation_and_deadline_close_the_server_side_of_a_stream() throws Exception {
+        RecordingObserver cancelled = new RecordingObserver();
+        StreamObserver<PutRequest> requests = startEchoCall(CallOptions.DEFAULT, cancelled);
         requests.onNext(put(1));
         await().until(() -> cancelled.messages.size() == 1);
         requests.onError(new IllegalStateException("enough"));
@@ -172,8 +172,8 @@ class GrpcJavaTest {
 
         // Double the deadline until a call reaches the server before it expires.
         for (long millis = 200; opened.get() == 1; millis *= 2) {
-            Received late = new Received();
-            echo(CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS), late)
+            RecordingObserver late = new RecordingObserver();
+            startEchoCall(CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS), late)
                     .onNext(put(1));
             assertThat(late.status.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
         }
@@ -181,7 +181,7 @@ class GrpcJavaTest {
     }
 
     @Test
-    void a_client_may_wait_for_headers_before_it_speaks() throws Exception {
+    void response_headers_arrive_before_the_first_request_message() throws Exception {
         ClientCall<PutRequest, PutRequest> call = call(channel, "Echo", MethodType.BIDI_STREAMING, CallOptions.DEFAULT);
         CompletableFuture<Metadata> headers = new CompletableFuture<>();
         call.start(

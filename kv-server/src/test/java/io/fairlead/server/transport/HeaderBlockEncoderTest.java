@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeaderBlockEncoderTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 50, 70, 110, 200, 4096})
-    void they_are_those_of_the_encoder(int tableBytes) throws Http2Exception {
+    void cached_header_blocks_match_the_hpack_encoder(int tableBytes) throws Http2Exception {
         DefaultHttp2HeadersEncoder plain = encoder(tableBytes);
         HeaderBlockEncoder blocks = new HeaderBlockEncoder(encoder(tableBytes));
         ByteBuf expected = Unpooled.buffer();

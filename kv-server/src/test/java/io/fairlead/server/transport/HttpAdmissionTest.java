@@ -63,7 +63,7 @@ class HttpAdmissionTest {
     }
 
     @Test
-    void a_long_url_or_header_is_rejected_with_the_name_of_the_limit() throws IOException {
+    void long_url_or_header_is_rejected_with_the_name_of_the_limit() throws IOException {
         String filler = "x".repeat((2 << 20) + 1);
 
         assertThat(responseTo("GET /" + filler + " HTTP/1.1")).contains(" 414 ", "http_request_line_bytes");
@@ -71,7 +71,7 @@ class HttpAdmissionTest {
     }
 
     @Test
-    void an_announced_length_above_the_limit_is_rejected_before_the_body_arrives() throws IOException {
+    void announced_length_above_the_limit_is_rejected_before_the_body_arrives() throws IOException {
         String length = " HTTP/1.1\r\nContent-Length: 100000000";
 
         assertThat(responseTo("PUT /config/v1/documents/a" + length)).contains(" 413 ");
@@ -82,14 +82,14 @@ class HttpAdmissionTest {
     }
 
     @Test
-    void a_malformed_query_is_rejected_without_being_quoted() throws IOException {
+    void malformed_query_is_rejected_without_being_quoted() throws IOException {
         assertThat(responseTo("GET /v1/kv/a?token=me:secret%zz HTTP/1.1"))
                 .contains(" 400 ")
                 .doesNotContain("secret");
     }
 
     @Test
-    void a_body_is_limited_after_decompression() throws IOException {
+    void body_is_limited_after_decompression() throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(compressed)) {
             zip.write(new byte[9 << 20]);
@@ -102,7 +102,7 @@ class HttpAdmissionTest {
     }
 
     @Test
-    void unfinished_requests_are_counted_as_they_arrive_and_block_nobody() throws IOException {
+    void incomplete_requests_use_memory_only_for_received_bytes_and_do_not_block_others() throws IOException {
         MemoryBudget budget = member.replica().memory();
         List<Socket> sockets = new ArrayList<>();
         try {
@@ -152,7 +152,7 @@ class HttpAdmissionTest {
     }
 
     @Test
-    void a_rejected_origin_is_named_in_escaped_and_shortened_form() {
+    void rejected_origin_is_named_in_escaped_and_shortened_form() {
         var response = http.send("POST", "/v3/kv/range", "{}", "Origin", "https://a.example/<b>" + "x".repeat(5_000));
 
         assertThat(response.status()).isEqualTo(403);

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 class ReadBarrierBatcherTest {
     private final EventExecutor loop = new DefaultEventExecutor();
     private final ReadBarrierBatcher barriers = new ReadBarrierBatcher(loop);
-    private final List<CompletableFuture<Long>> begun = new CopyOnWriteArrayList<>();
-    private final List<String> answered = new ArrayList<>();
+    private final List<CompletableFuture<Long>> started = new CopyOnWriteArrayList<>();
+    private final List<String> completed = new ArrayList<>();
     private final Barriers group = new Barriers() {
         @Override
         public CompletableFuture<Long> begin() {
             CompletableFuture<Long> barrier = new CompletableFuture<>();
-            begun.add(barrier);
+            started.add(barrier);
             return barrier;
         }
 
@@ -41,48 +41,48 @@ class ReadBarrierBatcherTest {
     }
 
     @Test
-    void reads_of_one_turn_share_a_barrier_and_later_ones_wait_for_the_next() {
-        inOneTurn(() -> List.of("a", "b").forEach(this::read));
-        inOneTurn(() -> read("c"));
-        assertThat(begun).hasSize(2);
+    void reads_in_one_event_loop_iteration_share_a_barrier() {
+        runOnEventLoop(() -> List.of("a", "b").forEach(this::read));
+        runOnEventLoop(() -> read("c"));
+        assertThat(started).hasSize(2);
 
-        inOneTurn(() -> begun.get(0).complete(1L));
-        assertThat(answered).containsExactly("a", "b");
+        runOnEventLoop(() -> started.get(0).complete(1L));
+        assertThat(completed).containsExactly("a", "b");
 
-        inOneTurn(() -> begun.get(1).complete(1L));
-        assertThat(answered).containsExactly("a", "b", "c");
+        runOnEventLoop(() -> started.get(1).complete(1L));
+        assertThat(completed).containsExactly("a", "b", "c");
     }
 
     @Test
-    void all_are_told_why_there_is_none() {
-        inOneTurn(() -> List.of("a", "b").forEach(this::read));
+    void barrier_failure_is_reported_to_all_batched_reads() {
+        runOnEventLoop(() -> List.of("a", "b").forEach(this::read));
 
-        inOneTurn(() -> begun.get(0).completeExceptionally(new IllegalStateException("no leader")));
+        runOnEventLoop(() -> started.get(0).completeExceptionally(new IllegalStateException("no leader")));
 
-        assertThat(answered).containsExactly("a: no leader", "b: no leader");
+        assertThat(completed).containsExactly("a: no leader", "b: no leader");
     }
 
     @Test
-    void when_very_many_wait_each_further_one_counts_for_the_group() {
-        inOneTurn(() -> {
+    void reads_above_the_batch_limit_get_their_own_barriers() {
+        runOnEventLoop(() -> {
             for (int i = 0; i < ReadBarrierBatcher.MAX_BATCHED_READS; i++) {
                 read("many");
             }
         });
-        inOneTurn(() -> List.of("a", "b").forEach(this::read));
-        assertThat(begun).hasSize(3);
+        runOnEventLoop(() -> List.of("a", "b").forEach(this::read));
+        assertThat(started).hasSize(3);
 
-        inOneTurn(() -> begun.get(0).complete(1L));
-        inOneTurn(() -> List.of("c", "d").forEach(this::read));
-        assertThat(begun).hasSize(4);
+        runOnEventLoop(() -> started.get(0).complete(1L));
+        runOnEventLoop(() -> List.of("c", "d").forEach(this::read));
+        assertThat(started).hasSize(4);
     }
 
     private void read(String name) {
         barriers.afterBarrier(
-                group, failure -> answered.add(failure == null ? name : name + ": " + failure.getMessage()));
+                group, failure -> completed.add(failure == null ? name : name + ": " + failure.getMessage()));
     }
 
-    private void inOneTurn(Runnable reads) {
+    private void runOnEventLoop(Runnable reads) {
         loop.submit(reads).syncUninterruptibly();
         loop.submit(() -> {}).syncUninterruptibly(); // Also wait for the tasks that the first one has queued.
     }

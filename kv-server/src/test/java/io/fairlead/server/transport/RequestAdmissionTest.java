@@ -21,7 +21,7 @@ class RequestAdmissionTest {
     private final RequestAdmission admission = new RequestAdmission(budget, time);
     private final List<String> events = new ArrayList<>();
 
-    private RequestAdmission.Upload open(String name, Object connection, int length) {
+    private RequestAdmission.Upload openUpload(String name, Object connection, int length) {
         return admission.open(connection, length, 64 << 10, new RequestAdmission.Listener() {
             @Override
             public void onAdmitted() {
@@ -35,17 +35,17 @@ class RequestAdmissionTest {
         });
     }
 
-    private RequestAdmission.Upload started(String name, int length, boolean isAdmitted) {
-        RequestAdmission.Upload upload = open(name, name, length);
+    private RequestAdmission.Upload startUpload(String name, int length, boolean isAdmitted) {
+        RequestAdmission.Upload upload = openUpload(name, name, length);
         assertThat(upload.onReceived(START)).isEqualTo(isAdmitted);
         return upload;
     }
 
     @Test
-    void an_announced_length_reserves_nothing_and_the_request_ends_at_its_deadline() {
-        open("silent", "a", 6 * MIB);
+    void request_without_body_bytes_reserves_no_memory_and_times_out() {
+        openUpload("silent", "a", 6 * MIB);
         assertThat(budget.bytes(Use.REQUESTS)).isZero();
-        started("other", 6 * MIB, true).close();
+        startUpload("other", 6 * MIB, true).close();
 
         time.advance(29_000);
         assertThat(events).isEmpty();
@@ -54,21 +54,21 @@ class RequestAdmissionTest {
     }
 
     @Test
-    void a_stalled_upload_loses_its_memory_only_when_another_waits() {
-        started("stalled", 6 * MIB, true);
+    void stalled_upload_loses_its_memory_only_when_another_waits() {
+        startUpload("stalled", 6 * MIB, true);
         time.advance(5_000);
         assertThat(events).isEmpty();
 
-        started("other", MIB, false);
+        startUpload("other", MIB, false);
         time.advance(100);
 
         assertThat(events).containsExactly("stalled slow_client_milliseconds", "other admitted");
     }
 
     @Test
-    void an_upload_may_pause_for_seconds_in_a_burst_of_similar_ones() {
-        started("paused", 4 * MIB, true);
-        started("similar", 4 * MIB, false);
+    void paused_upload_gets_a_longer_grace_period_if_waiting_uploads_are_equally_large() {
+        startUpload("paused", 4 * MIB, true);
+        startUpload("similar", 4 * MIB, false);
 
         time.advance(2_000);
         assertThat(events).isEmpty();
@@ -77,10 +77,10 @@ class RequestAdmissionTest {
     }
 
     @Test
-    void an_upload_that_progresses_keeps_its_memory_and_the_shortest_waiting_one_is_next() {
-        RequestAdmission.Upload first = started("first", 6 * MIB, true);
-        started("long", 6 * MIB, false);
-        started("short", MIB, false);
+    void active_upload_keeps_its_memory_and_the_smallest_waiting_upload_is_admitted_next() {
+        RequestAdmission.Upload first = startUpload("first", 6 * MIB, true);
+        startUpload("long", 6 * MIB, false);
+        startUpload("short", MIB, false);
         for (int i = 0; i < 10; i++) {
             first.onReceived(256 << 10);
             time.advance(200);
@@ -93,23 +93,23 @@ class RequestAdmissionTest {
     }
 
     @Test
-    void one_connection_takes_at_most_half_and_does_not_delay_others() {
-        assertThat(open("first", "same", 2 * MIB).onReceived(START)).isTrue();
-        assertThat(open("second", "same", 2 * MIB).onReceived(START)).isFalse();
+    void one_connection_uses_at_most_half_of_the_upload_memory() {
+        assertThat(openUpload("first", "same", 2 * MIB).onReceived(START)).isTrue();
+        assertThat(openUpload("second", "same", 2 * MIB).onReceived(START)).isFalse();
 
-        started("other", 3 * MIB, true);
+        startUpload("other", 3 * MIB, true);
     }
 
     @Test
-    void a_full_queue_rejects_its_longest_request_and_closing_returns_all_memory() {
-        List<RequestAdmission.Upload> uploads = new ArrayList<>(List.of(started("first", 6 * MIB, true)));
+    void full_queue_rejects_its_longest_request_and_closing_returns_all_memory() {
+        List<RequestAdmission.Upload> uploads = new ArrayList<>(List.of(startUpload("first", 6 * MIB, true)));
         for (int i = 0; i < 128; i++) {
-            uploads.add(started("long" + i, 2 * MIB, false));
+            uploads.add(startUpload("long" + i, 2 * MIB, false));
         }
 
-        assertThatThrownBy(() -> open("longer", "b", 3 * MIB).onReceived(START))
+        assertThatThrownBy(() -> openUpload("longer", "b", 3 * MIB).onReceived(START))
                 .hasMessageContaining("request_memory_bytes");
-        uploads.add(started("short", MIB, false));
+        uploads.add(startUpload("short", MIB, false));
 
         assertThat(events).containsExactly("long127 request_memory_bytes");
         uploads.forEach(RequestAdmission.Upload::close);

@@ -22,28 +22,28 @@ class ResponseQueueTest {
     }
 
     @Test
-    void answers_from_another_thread_are_written_on_the_loop_in_their_order() throws Exception {
+    void responses_from_another_thread_are_written_in_order_on_the_event_loop() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         loop.execute(() -> await(busy));
         for (int i = 0; i < 100; i++) {
-            queue.push(answer(i));
+            queue.push(numberedResponse(i));
         }
         busy.countDown();
 
         loop.submit(() -> {}).get();
-        queue.push(answer(100));
+        queue.push(numberedResponse(100));
         loop.submit(() -> {}).get();
 
         assertThat(written).hasSize(101).isSorted();
     }
 
     @Test
-    void an_answer_from_the_loop_does_not_overtake_what_others_pushed_before() throws Exception {
+    void response_from_the_event_loop_does_not_overtake_queued_responses() throws Exception {
         loop.submit(() -> {
-                    Thread other = new Thread(() -> queue.push(answer(1)));
+                    Thread other = new Thread(() -> queue.push(numberedResponse(1)));
                     other.start();
-                    joined(other);
-                    queue.push(answer(2));
+                    joinThread(other);
+                    queue.push(numberedResponse(2));
                 })
                 .get();
         loop.submit(() -> {}).get();
@@ -52,7 +52,7 @@ class ResponseQueueTest {
     }
 
     @Test
-    void an_answer_that_fails_does_not_take_others_with_it() throws Exception {
+    void failed_response_write_does_not_affect_later_responses() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         loop.execute(() -> await(busy));
         queue.push(new ResponseQueue.Entry() {
@@ -61,7 +61,7 @@ class ResponseQueueTest {
                 throw new IllegalStateException("on purpose");
             }
         });
-        queue.push(answer(2));
+        queue.push(numberedResponse(2));
         busy.countDown();
         loop.submit(() -> {}).get();
 
@@ -69,19 +69,19 @@ class ResponseQueueTest {
     }
 
     @Test
-    void a_burst_leaves_when_it_ends_or_is_long_and_holds_nobody_else_up() {
+    void batched_responses_are_flushed_when_the_batch_ends_or_fills_or_another_thread_pushes() {
         WakeupBatch.wrap(() -> {
-                    queue.push(answer(0));
+                    queue.push(numberedResponse(0));
                     assertThat(writtenSoFar()).isZero();
-                    Thread other = new Thread(() -> queue.push(answer(1)));
+                    Thread other = new Thread(() -> queue.push(numberedResponse(1)));
                     other.start();
-                    joined(other);
+                    joinThread(other);
                     assertThat(writtenSoFar()).isEqualTo(2);
                     for (int i = 0; i < WakeupBatch.MAX_RESPONSES; i++) {
-                        queue.push(answer(2 + i));
+                        queue.push(numberedResponse(2 + i));
                     }
                     assertThat(writtenSoFar()).isGreaterThan(WakeupBatch.MAX_RESPONSES);
-                    queue.push(answer(Integer.MAX_VALUE));
+                    queue.push(numberedResponse(Integer.MAX_VALUE));
                 })
                 .run();
 
@@ -93,7 +93,7 @@ class ResponseQueueTest {
         return CompletableFuture.supplyAsync(written::size, loop).join();
     }
 
-    private static void joined(Thread thread) {
+    private static void joinThread(Thread thread) {
         try {
             thread.join();
         } catch (InterruptedException e) {
@@ -101,7 +101,7 @@ class ResponseQueueTest {
         }
     }
 
-    private ResponseQueue.Entry answer(int number) {
+    private ResponseQueue.Entry numberedResponse(int number) {
         return new ResponseQueue.Entry() {
             @Override
             void write() {

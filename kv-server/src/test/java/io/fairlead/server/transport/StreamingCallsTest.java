@@ -1,9 +1,9 @@
 package io.fairlead.server.transport;
 
 import static io.fairlead.server.transport.FrameClient.MAX_MESSAGE_BYTES;
-import static io.fairlead.server.transport.FrameClient.framed;
-import static io.fairlead.server.transport.FrameClient.get;
+import static io.fairlead.server.transport.FrameClient.awaitResult;
 import static io.fairlead.server.transport.FrameClient.request;
+import static io.fairlead.server.transport.FrameClient.toGrpcFrame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,19 +37,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests streaming gRPC calls at the frame level: fragmentation, flow control, stalled readers and termination. */
 class StreamingCallsTest {
-    private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ServerCall> calls = new LinkedBlockingQueue<>();
     private volatile boolean hasLeader = true;
     private FrameClient frames;
 
     /** The server side of one streaming call. */
-    private static final class Served implements Requests<PutRequest> {
+    private static final class ServerCall implements Requests<PutRequest> {
         private final Caller caller;
         private final Responses responses;
         private final List<PutRequest> requests = Collections.synchronizedList(new ArrayList<>());
         private final AtomicInteger ends = new AtomicInteger();
         private final AtomicInteger closed = new AtomicInteger();
 
-        private Served(Caller caller, Responses responses) {
+        private ServerCall(Caller caller, Responses responses) {
             this.caller = caller;
             this.responses = responses;
         }
@@ -71,14 +71,14 @@ class StreamingCallsTest {
     }
 
     /** The client side of one streaming call. */
-    private static final class Opened {
+    private static final class ClientCall {
         private final HttpClientRequest request;
         private final HttpClientResponse response;
         private final Buffer received = Buffer.buffer();
         private volatile int size;
         private volatile boolean ended;
 
-        private Opened(HttpClientRequest request, HttpClientResponse response) {
+        private ClientCall(HttpClientRequest request, HttpClientResponse response) {
             this.request = request;
             this.response = response;
             response.handler(data -> {
@@ -103,16 +103,16 @@ class StreamingCallsTest {
                 PutRequest.getDefaultInstance(),
                 PutRequest.getDefaultInstance(),
                 (Caller caller, Responses responses) -> {
-                    Served served = new Served(caller, responses);
-                    calls.add(served);
-                    return served;
+                    ServerCall serverSide = new ServerCall(caller, responses);
+                    calls.add(serverSide);
+                    return serverSide;
                 });
         rpcs.streaming(
                 "test/Echo",
                 PutRequest.getDefaultInstance(),
                 PutRequest.getDefaultInstance(),
                 (Caller caller, Responses responses) -> {
-                    calls.add(new Served(caller, responses));
+                    calls.add(new ServerCall(caller, responses));
                     return request -> responses.send(request.toByteArray());
                 });
         rpcs.streaming(
@@ -120,20 +120,20 @@ class StreamingCallsTest {
                 PutRequest.getDefaultInstance(),
                 PutRequest.getDefaultInstance(),
                 (Caller caller, Responses responses) -> {
-                    Served served = new Served(caller, responses);
-                    calls.add(served);
+                    ServerCall serverSide = new ServerCall(caller, responses);
+                    calls.add(serverSide);
                     responses.fail(new RpcError(Code.ABORTED, "not you"));
-                    return served;
+                    return serverSide;
                 });
         rpcs.streaming(
                 "test/Greet",
                 PutRequest.getDefaultInstance(),
                 PutRequest.getDefaultInstance(),
                 (Caller caller, Responses responses) -> {
-                    Served served = new Served(caller, responses);
-                    calls.add(served);
+                    ServerCall serverSide = new ServerCall(caller, responses);
+                    calls.add(serverSide);
                     responses.send(new byte[10]);
-                    return served;
+                    return serverSide;
                 });
         frames = new FrameClient(rpcs, () -> hasLeader);
     }
@@ -143,24 +143,24 @@ class StreamingCallsTest {
         frames.stop();
     }
 
-    private static Opened open(HttpClient client, String method, String... header) throws Exception {
+    private static ClientCall open(HttpClient client, String method, String... header) throws Exception {
         HttpClientRequest request = request(client, method);
         if (header.length == 2) {
             request.putHeader(header[0], header[1]);
         }
-        Future<Opened> opened = request.response().map(response -> new Opened(request, response));
-        get(request.sendHead());
-        return get(opened);
+        Future<ClientCall> opened = request.response().map(response -> new ClientCall(request, response));
+        awaitResult(request.sendHead());
+        return awaitResult(opened);
     }
 
-    private Opened open() throws Exception {
+    private ClientCall open() throws Exception {
         return open(frames.client(), "Chat");
     }
 
-    private Served served() throws InterruptedException {
-        Served served = calls.poll(60, TimeUnit.SECONDS);
-        assertThat(served).isNotNull();
-        return served;
+    private ServerCall awaitServerCall() throws InterruptedException {
+        ServerCall serverSide = calls.poll(60, TimeUnit.SECONDS);
+        assertThat(serverSide).isNotNull();
+        return serverSide;
     }
 
     private static Buffer message(byte... message) {
@@ -174,145 +174,146 @@ class StreamingCallsTest {
                 .build();
     }
 
-    private static List<Integer> numbers(Served served) {
-        synchronized (served.requests) {
-            return served.requests.stream()
+    private static List<Integer> receivedSequenceNumbers(ServerCall serverSide) {
+        synchronized (serverSide.requests) {
+            return serverSide.requests.stream()
                     .map(request -> (int) request.getLease())
                     .toList();
         }
     }
 
     @Test
-    void headers_come_before_there_is_a_message() throws Exception {
-        Opened call = open(); // Opening the call waits for the response headers.
+    void response_headers_are_sent_before_the_first_message() throws Exception {
+        ClientCall call = open(); // Opening the call waits for the response headers.
 
         assertThat(call.response.getHeader("content-type")).isEqualTo("application/grpc");
-        assertThat(served().caller.address()).contains("127.0.0.1");
+        assertThat(awaitServerCall().caller.address()).contains("127.0.0.1");
     }
 
     @Test
-    void messages_come_in_pieces_and_together() throws Exception {
-        Opened call = open();
-        Served served = served();
+    void messages_are_reassembled_across_arbitrary_frame_boundaries() throws Exception {
+        ClientCall call = open();
+        ServerCall serverSide = awaitServerCall();
         Buffer all = Buffer.buffer();
         for (int i = 0; i < 200; i++) {
-            all.appendBuffer(framed(put(i, i)));
+            all.appendBuffer(toGrpcFrame(put(i, i)));
         }
         Random random = new Random(7);
         for (int at = 0; at < all.length(); ) {
             int end = Math.min(all.length(), at + 1 + random.nextInt(random.nextBoolean() ? 7 : 3000));
-            get(call.request.write(all.getBuffer(at, end)));
+            awaitResult(call.request.write(all.getBuffer(at, end)));
             at = end;
         }
 
-        await().until(() -> served.requests.size() == 200);
-        assertThat(numbers(served)).isSorted();
+        await().until(() -> serverSide.requests.size() == 200);
+        assertThat(receivedSequenceNumbers(serverSide)).isSorted();
         for (int i = 0; i < 200; i++) {
-            assertThat(served.requests.get(i)).isEqualTo(put(i, i));
+            assertThat(serverSide.requests.get(i)).isEqualTo(put(i, i));
         }
     }
 
     @Test
-    void a_client_may_send_for_ever() throws Exception {
-        Opened call = open();
-        Served served = served();
-        Buffer message = framed(put(1, 10_000));
+    void client_can_send_more_than_the_initial_flow_control_window() throws Exception {
+        ClientCall call = open();
+        ServerCall serverSide = awaitServerCall();
+        Buffer message = toGrpcFrame(put(1, 10_000));
         for (int i = 0; i < 1000; i++) {
-            get(call.request.write(message));
+            awaitResult(call.request.write(message));
         }
 
-        await().until(() -> served.requests.size() == 1000);
+        await().until(() -> serverSide.requests.size() == 1000);
     }
 
     @Test
-    void a_client_that_sends_no_more_still_listens() throws Exception {
-        Opened call = open();
-        Served served = served();
-        get(call.request.end());
-        await().until(() -> served.ends.get() == 1);
-        served.responses.send(new byte[100]);
+    void half_closed_stream_still_receives_responses() throws Exception {
+        ClientCall call = open();
+        ServerCall serverSide = awaitServerCall();
+        awaitResult(call.request.end());
+        await().until(() -> serverSide.ends.get() == 1);
+        serverSide.responses.send(new byte[100]);
         await().until(() -> call.size == 105);
-        assertThat(served.closed).hasValue(0);
+        assertThat(serverSide.closed).hasValue(0);
 
-        served.responses.send(new byte[10]);
-        served.responses.end();
+        serverSide.responses.send(new byte[10]);
+        serverSide.responses.end();
 
         assertThat(call.status()).isEqualTo("0");
         assertThat(call.size).isEqualTo(120);
-        await().until(() -> served.closed.get() == 1);
+        await().until(() -> serverSide.closed.get() == 1);
     }
 
     @Test
-    void an_error_comes_behind_the_messages_before_it_and_nothing_behind_it() throws Exception {
-        Opened call = open();
-        Served served = served();
-        served.responses.send(new byte[10]);
-        served.responses.fail(new RpcError(Code.OUT_OF_RANGE, "compacted"));
-        served.responses.send(new byte[10]);
-        served.responses.end();
+    void error_follows_earlier_messages_and_later_messages_are_dropped() throws Exception {
+        ClientCall call = open();
+        ServerCall serverSide = awaitServerCall();
+        serverSide.responses.send(new byte[10]);
+        serverSide.responses.fail(new RpcError(Code.OUT_OF_RANGE, "compacted"));
+        serverSide.responses.send(new byte[10]);
+        serverSide.responses.end();
 
         assertThat(call.status()).isEqualTo("11");
         assertThat(call.response.getTrailer("grpc-message")).isEqualTo("compacted");
         assertThat(call.size).isEqualTo(15);
-        await().until(() -> served.closed.get() == 1);
-        assertThat(served.caller.hasGivenUp()).isTrue();
+        await().until(() -> serverSide.closed.get() == 1);
+        assertThat(serverSide.caller.hasGivenUp()).isTrue();
     }
 
     @Test
-    void a_call_that_is_refused_at_once_is_headers_only() throws Exception {
-        Opened call = open(frames.client(), "Refuse");
-        Served served = served();
+    void immediately_rejected_call_has_its_status_in_the_headers() throws Exception {
+        ClientCall call = open(frames.client(), "Refuse");
+        ServerCall serverSide = awaitServerCall();
 
         assertThat(call.response.getHeader("grpc-status")).isEqualTo("10");
         assertThat(call.response.getHeader("grpc-message")).isEqualTo("not you");
-        await().until(() -> served.closed.get() == 1);
+        await().until(() -> serverSide.closed.get() == 1);
     }
 
     @Test
-    void a_call_ends_once_when_its_client_cancels_or_is_lost() throws Exception {
+    void call_is_closed_once_on_cancellation_or_disconnect() throws Exception {
         HttpClient client = frames.client();
-        Opened cancelled = open(client, "Chat");
-        Served first = served();
+        ClientCall cancelled = open(client, "Chat");
+        ServerCall first = awaitServerCall();
         open(client, "Chat");
-        Served second = served();
+        ServerCall second = awaitServerCall();
 
-        get(cancelled.request.reset(8));
+        awaitResult(cancelled.request.reset(8));
         await().until(() -> first.closed.get() == 1);
         assertThat(second.closed).hasValue(0);
         first.responses.send(new byte[10]);
         first.responses.end();
-        get(client.close());
+        awaitResult(client.close());
 
         await().until(() -> second.closed.get() == 1);
         second.responses.end();
         open();
-        served();
+        awaitServerCall();
         assertThat(first.closed).hasValue(1);
         assertThat(second.closed).hasValue(1);
     }
 
     @Test
-    void what_is_no_message_ends_the_call() throws Exception {
-        for (Buffer wrong : List.of(
+    void malformed_message_fails_the_call() throws Exception {
+        for (Buffer malformed : List.of(
                 Buffer.buffer().appendByte((byte) 0).appendInt(MAX_MESSAGE_BYTES + 1),
                 Buffer.buffer().appendByte((byte) 1).appendInt(0),
                 message((byte) 0xFF))) {
-            Opened call = open();
-            Served served = served();
-            get(call.request.write(framed(put(1, 1)).appendBuffer(wrong).appendBuffer(framed(put(2, 1)))));
+            ClientCall call = open();
+            ServerCall serverSide = awaitServerCall();
+            awaitResult(call.request.write(
+                    toGrpcFrame(put(1, 1)).appendBuffer(malformed).appendBuffer(toGrpcFrame(put(2, 1)))));
 
             assertThat(call.status()).isIn("8", "13");
-            await().until(() -> served.closed.get() == 1);
-            assertThat(numbers(served)).containsExactly(1);
+            await().until(() -> serverSide.closed.get() == 1);
+            assertThat(receivedSequenceNumbers(serverSide)).containsExactly(1);
         }
     }
 
     @Test
-    void all_parts_arrive_in_order_through_windows_of_any_size() throws Exception {
+    void messages_arrive_in_order_for_any_flow_control_window() throws Exception {
         Random random = new Random(3);
         for (int window : new int[] {1, 4, 6, 1000, 65535}) {
-            Opened call = open(frames.client(new Http2Settings().setInitialWindowSize(window)), "Chat");
-            Served served = served();
+            ClientCall call = open(frames.client(new Http2Settings().setInitialWindowSize(window)), "Chat");
+            ServerCall serverSide = awaitServerCall();
             Buffer expected = Buffer.buffer();
             for (int i = 0; i < 50; i++) {
                 byte[][] parts = new byte[random.nextInt(4)][];
@@ -322,10 +323,10 @@ class StreamingCallsTest {
                     random.nextBytes(parts[p]);
                     message.appendBytes(parts[p]);
                 }
-                served.responses.send(parts);
+                serverSide.responses.send(parts);
                 expected.appendBuffer(message(message.getBytes()));
             }
-            served.responses.end();
+            serverSide.responses.end();
 
             assertThat(call.status()).isEqualTo("0");
             assertThat(call.received).isEqualTo(expected);
@@ -333,36 +334,36 @@ class StreamingCallsTest {
     }
 
     @Test
-    void what_a_reader_does_not_take_is_known_to_the_byte() throws Exception {
-        Opened call = open(frames.client(new Http2Settings().setInitialWindowSize(1000)), "Chat");
-        Served served = served();
+    void unsent_bytes_of_a_paused_reader_are_counted_exactly() throws Exception {
+        ClientCall call = open(frames.client(new Http2Settings().setInitialWindowSize(1000)), "Chat");
+        ServerCall serverSide = awaitServerCall();
         AtomicInteger drained = new AtomicInteger();
-        served.responses.whenDrained(drained::incrementAndGet);
+        serverSide.responses.whenDrained(drained::incrementAndGet);
         await().until(() -> drained.get() == 1);
 
         call.response.pause();
         byte[] shared = new byte[495];
         for (int i = 0; i < 10; i++) {
-            served.responses.send(shared, shared);
+            serverSide.responses.send(shared, shared);
         }
-        served.responses.whenDrained(drained::incrementAndGet);
-        await().until(() -> served.responses.waitingBytes() == 10 * 995 - 1000);
+        serverSide.responses.whenDrained(drained::incrementAndGet);
+        await().until(() -> serverSide.responses.waitingBytes() == 10 * 995 - 1000);
         assertThat(drained).hasValue(1);
         call.response.resume();
 
         await().until(() -> drained.get() == 2);
-        assertThat(served.responses.waitingBytes()).isZero();
+        assertThat(serverSide.responses.waitingBytes()).isZero();
         await().until(() -> call.size == 9950);
     }
 
     @Test
-    void a_reader_that_stops_does_not_hold_up_others_on_its_connection() throws Exception {
+    void paused_stream_does_not_block_other_streams_on_its_connection() throws Exception {
         HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(1000));
-        Opened stopped = open(client, "Chat");
+        ClientCall stopped = open(client, "Chat");
         stopped.response.pause();
-        Served slow = served();
-        Opened call = open(client, "Chat");
-        Served quick = served();
+        ServerCall slow = awaitServerCall();
+        ClientCall call = open(client, "Chat");
+        ServerCall quick = awaitServerCall();
         slow.responses.send(new byte[100_000]);
         for (int i = 0; i < 100; i++) {
             quick.responses.send(new byte[995]);
@@ -373,21 +374,21 @@ class StreamingCallsTest {
     }
 
     @Test
-    void many_streams_get_their_own_messages_in_order_whoever_sends_them() throws Exception {
+    void concurrent_senders_keep_the_message_order_of_each_stream() throws Exception {
         List<HttpClient> clients = List.of(frames.client(), frames.client());
-        List<Opened> opened = new ArrayList<>();
-        List<Served> served = new ArrayList<>();
+        List<ClientCall> opened = new ArrayList<>();
+        List<ServerCall> serverSide = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             opened.add(open(clients.get(i % 2), "Chat"));
-            served.add(served());
+            serverSide.add(awaitServerCall());
         }
         Thread[] senders = new Thread[3];
         for (int s = 0; s < senders.length; s++) {
             int sender = s;
             senders[s] = new Thread(() -> {
                 for (int message = 0; message < 200; message++) {
-                    for (int i = sender; i < served.size(); i += senders.length) {
-                        served.get(i).responses.send(new byte[] {(byte) i}, new byte[] {(byte) message});
+                    for (int i = sender; i < serverSide.size(); i += senders.length) {
+                        serverSide.get(i).responses.send(new byte[] {(byte) i}, new byte[] {(byte) message});
                     }
                 }
             });
@@ -398,7 +399,7 @@ class StreamingCallsTest {
         }
 
         for (int i = 0; i < opened.size(); i++) {
-            Opened call = opened.get(i);
+            ClientCall call = opened.get(i);
             await().until(() -> call.size == 200 * 7);
             for (int message = 0; message < 200; message++) {
                 byte[] bytes = call.received.getBytes(message * 7, message * 7 + 7);
@@ -409,19 +410,19 @@ class StreamingCallsTest {
     }
 
     @Test
-    void a_stream_that_requires_a_leader_ends_when_none_is_known_for_long_and_others_go_on() throws Exception {
+    void leader_loss_ends_only_streams_that_require_a_leader() throws Exception {
         HttpClient client = frames.client();
-        Opened indifferent = open(client, "Chat");
-        Served other = served();
-        Opened demanding = open(client, "Chat", "hasleader", "true");
-        Served served = served();
+        ClientCall leaderOptional = open(client, "Chat");
+        ServerCall other = awaitServerCall();
+        ClientCall leaderRequired = open(client, "Chat", "hasleader", "true");
+        ServerCall serverSide = awaitServerCall();
         hasLeader = false;
 
-        assertThat(demanding.status()).isEqualTo("14");
-        assertThat(demanding.response.getTrailer("grpc-message")).isEqualTo("etcdserver: no leader");
-        await().until(() -> served.closed.get() == 1);
+        assertThat(leaderRequired.status()).isEqualTo("14");
+        assertThat(leaderRequired.response.getTrailer("grpc-message")).isEqualTo("etcdserver: no leader");
+        await().until(() -> serverSide.closed.get() == 1);
         other.responses.send(new byte[10]);
-        await().until(() -> indifferent.size == 15);
+        await().until(() -> leaderOptional.size == 15);
         assertThat(open(client, "Chat", "hasleader", "true").response.getHeader("grpc-status"))
                 .isEqualTo("14");
 
@@ -431,32 +432,32 @@ class StreamingCallsTest {
     }
 
     @Test
-    void a_stream_ends_at_its_deadline() throws Exception {
-        Opened call = open(frames.client(), "Greet", "grpc-timeout", "100m");
-        Served served = served();
+    void stream_ends_at_its_deadline() throws Exception {
+        ClientCall call = open(frames.client(), "Greet", "grpc-timeout", "100m");
+        ServerCall serverSide = awaitServerCall();
 
         assertThat(call.status()).isEqualTo("4");
         assertThat(call.size).isEqualTo(15);
-        await().until(() -> served.closed.get() == 1);
+        await().until(() -> serverSide.closed.get() == 1);
     }
 
     @Test
-    void a_client_that_sends_without_reading_is_held_up_until_it_reads() throws Exception {
+    void client_that_sends_without_reading_is_throttled_until_it_reads() throws Exception {
         HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(1000));
-        Opened deaf = open(client, "Echo");
-        Served served = served();
-        deaf.response.pause();
-        Buffer message = framed(put(1, 10_000));
+        ClientCall paused = open(client, "Echo");
+        ServerCall serverSide = awaitServerCall();
+        paused.response.pause();
+        Buffer message = toGrpcFrame(put(1, 10_000));
         for (int i = 0; i < 1000; i++) {
-            deaf.request.write(message);
+            paused.request.write(message);
         }
-        await().until(() -> served.responses.waitingBytes() > 1 << 20);
-        Opened other = open(client, "Echo");
-        get(other.request.write(message));
+        await().until(() -> serverSide.responses.waitingBytes() > 1 << 20);
+        ClientCall other = open(client, "Echo");
+        awaitResult(other.request.write(message));
         await().until(() -> other.size == message.length());
 
-        assertThat(served.responses.waitingBytes()).isLessThan(3 << 20);
-        deaf.response.resume();
-        await().until(() -> deaf.size == 1000 * message.length());
+        assertThat(serverSide.responses.waitingBytes()).isLessThan(3 << 20);
+        paused.response.resume();
+        await().until(() -> paused.size == 1000 * message.length());
     }
 }

@@ -19,7 +19,7 @@ class TcpGatewayTest {
     }
 
     @Test
-    void it_skips_an_endpoint_that_is_down_and_forwards_both_directions() throws IOException {
+    void gateway_skips_an_unreachable_endpoint_and_forwards_in_both_directions() throws IOException {
         int port = FreePort.next();
         try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             member.setSoTimeout(60_000);
@@ -39,7 +39,7 @@ class TcpGatewayTest {
     }
 
     @Test
-    void invalid_options_are_named() {
+    void invalid_gateway_options_are_named_in_the_error() {
         assertThatThrownBy(() -> open("start", "--endpoints=127.0.0.1:23790")).hasMessageContaining("own address");
         assertThatThrownBy(() -> open("start", "--discovery-srv=a")).hasMessageContaining("--discovery-srv");
         assertThatThrownBy(() -> open("stop")).hasMessageContaining("'stop'");

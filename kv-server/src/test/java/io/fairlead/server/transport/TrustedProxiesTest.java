@@ -23,7 +23,7 @@ class TrustedProxiesTest {
     }
 
     @Test
-    void only_a_trusted_proxy_can_name_the_client() {
+    void forwarded_client_address_is_accepted_only_from_a_trusted_proxy() {
         assertThat(originOf("10.8.0.1", "10.1.0.1")).isEqualTo(new Origin("10.8.0.1:7", false));
         assertThat(originOf("10.9.0.1", "10.1.0.2", "10.1.0.1, 2001:db8::1"))
                 .isEqualTo(new Origin("10.1.0.1:7", false));

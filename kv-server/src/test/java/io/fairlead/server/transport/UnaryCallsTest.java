@@ -1,10 +1,10 @@
 package io.fairlead.server.transport;
 
 import static io.fairlead.server.transport.FrameClient.MAX_MESSAGE_BYTES;
+import static io.fairlead.server.transport.FrameClient.awaitResult;
 import static io.fairlead.server.transport.FrameClient.call;
-import static io.fairlead.server.transport.FrameClient.framed;
-import static io.fairlead.server.transport.FrameClient.get;
 import static io.fairlead.server.transport.FrameClient.request;
+import static io.fairlead.server.transport.FrameClient.toGrpcFrame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -18,7 +18,7 @@ import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.rpc.Unary;
-import io.fairlead.server.transport.FrameClient.Answer;
+import io.fairlead.server.transport.FrameClient.GrpcResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -59,28 +59,31 @@ import org.junit.jupiter.api.Test;
 
 /** Tests unary gRPC calls at the frame level, including malformed requests and flow control. */
 class UnaryCallsTest {
-    private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
+    private final Map<String, PendingCall> pending = new ConcurrentHashMap<>();
     private volatile UnfinishedMessage unfinished = new UnfinishedMessage();
     private volatile boolean hasLeader = true;
     private FrameClient frames;
 
-    private record Waiting(Caller caller, Reply reply, AtomicInteger givenUp) {}
+    private record PendingCall(Caller caller, Reply reply, AtomicInteger cancellations) {}
 
     @BeforeEach
     void start() throws Exception {
         Rpcs rpcs = new Rpcs();
-        add(rpcs, "test/Echo", (caller, request, reply) -> reply.send(request.toByteArray()));
-        add(rpcs, "test/Later", (caller, request, reply) -> {
-            AtomicInteger givenUp = new AtomicInteger();
-            caller.whenGivenUp(givenUp::incrementAndGet);
-            waiting.put(request.getKey().toStringUtf8(), new Waiting(caller, reply, givenUp));
+        addUnaryMethod(rpcs, "test/Echo", (caller, request, reply) -> reply.send(request.toByteArray()));
+        addUnaryMethod(rpcs, "test/Later", (caller, request, reply) -> {
+            AtomicInteger cancellations = new AtomicInteger();
+            caller.whenGivenUp(cancellations::incrementAndGet);
+            pending.put(request.getKey().toStringUtf8(), new PendingCall(caller, reply, cancellations));
         });
-        add(rpcs, "test/Unfinished", (caller, request, reply) -> reply.send(unfinished));
-        add(rpcs, "test/Fail", (caller, request, reply) -> reply.fail(new RpcError(Code.ABORTED, "100 % wrong: ä")));
+        addUnaryMethod(rpcs, "test/Unfinished", (caller, request, reply) -> reply.send(unfinished));
+        addUnaryMethod(
+                rpcs,
+                "test/Fail",
+                (caller, request, reply) -> reply.fail(new RpcError(Code.ABORTED, "100 % wrong: ä")));
         frames = new FrameClient(rpcs, () -> hasLeader);
     }
 
-    private static void add(Rpcs rpcs, String name, Unary<PutRequest> method) {
+    private static void addUnaryMethod(Rpcs rpcs, String name, Unary<PutRequest> method) {
         rpcs.unary(name, PutRequest.getDefaultInstance(), PutRequest.getDefaultInstance(), method);
     }
 
@@ -99,24 +102,24 @@ class UnaryCallsTest {
         return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     }
 
-    private Waiting waiting(String key) {
-        await().pollDelay(Duration.ZERO).until(() -> waiting.containsKey(key));
-        return Objects.requireNonNull(waiting.get(key));
+    private PendingCall awaitPendingCall(String key) {
+        await().pollDelay(Duration.ZERO).until(() -> pending.containsKey(key));
+        return Objects.requireNonNull(pending.get(key));
     }
 
     @Test
-    void a_request_may_come_in_pieces_of_any_size() throws Exception {
+    void request_is_reassembled_from_arbitrary_fragments() throws Exception {
         HttpClient client = frames.client();
-        Buffer whole = framed(put(300));
-        for (int cut : new int[] {1, 4, 5, 6, 100, whole.length() - 1}) {
-            Answer answer =
-                    call(request(client, "Echo"), whole.getBuffer(0, cut), whole.getBuffer(cut, whole.length()));
-            assertThat(answer).isEqualTo(new Answer(whole, "0", ""));
+        Buffer frame = toGrpcFrame(put(300));
+        for (int cut : new int[] {1, 4, 5, 6, 100, frame.length() - 1}) {
+            GrpcResponse response =
+                    call(request(client, "Echo"), frame.getBuffer(0, cut), frame.getBuffer(cut, frame.length()));
+            assertThat(response).isEqualTo(new GrpcResponse(frame, "0", ""));
         }
     }
 
     @Test
-    void a_deadline_in_the_middle_of_a_message_cancels_the_stream_after_the_client_could() throws Exception {
+    void deadline_during_a_partial_response_resets_the_stream_after_a_grace_period() throws Exception {
         HttpClient client = frames.client();
         Throwable failure = null;
         long millisAfterDeadline = 0;
@@ -125,7 +128,7 @@ class UnaryCallsTest {
             unfinished = new UnfinishedMessage();
             HttpClientRequest request = request(client, "Unfinished").putHeader("grpc-timeout", millis + "m");
             long start = System.nanoTime();
-            failure = catchThrowable(() -> call(request, framed(put("key"))));
+            failure = catchThrowable(() -> call(request, toGrpcFrame(put("key"))));
             millisAfterDeadline = Duration.ofNanos(System.nanoTime() - start).toMillis() - millis;
         }
 
@@ -162,17 +165,17 @@ class UnaryCallsTest {
     }
 
     @Test
-    void an_answer_waits_for_the_windows_and_arrives_whole() throws Exception {
+    void response_arrives_intact_through_small_flow_control_windows() throws Exception {
         for (int window : new int[] {1, 3, 5, 6, 1000}) {
             HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(window));
-            Buffer whole = framed(put(2000));
-            assertThat(call(request(client, "Echo"), whole)).isEqualTo(new Answer(whole, "0", ""));
+            Buffer frame = toGrpcFrame(put(2000));
+            assertThat(call(request(client, "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
         }
     }
 
     @Test
-    void short_answers_stop_at_the_window_of_a_connection_that_gives_nothing_back() throws Exception {
-        byte[] message = framed(put(4000)).getBytes();
+    void small_responses_respect_the_connection_flow_control_window() throws Exception {
+        byte[] message = toGrpcFrame(put(4000)).getBytes();
         DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
@@ -185,13 +188,13 @@ class UnaryCallsTest {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-            write(out, Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
+            writeFrame(out, Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
             int received = 0;
             for (int stream = 1; received < Http2CodecUtil.DEFAULT_WINDOW_SIZE; stream += 2) {
                 ByteBuf block = Unpooled.buffer();
                 encoder.encodeHeaders(stream, headers, block);
-                write(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, ByteBufUtil.getBytes(block));
-                write(out, Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream, message);
+                writeFrame(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, ByteBufUtil.getBytes(block));
+                writeFrame(out, Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream, message);
                 received += nextDataBytes(in);
             }
 
@@ -199,7 +202,7 @@ class UnaryCallsTest {
         }
     }
 
-    private static void write(DataOutputStream out, int type, int flags, int stream, byte[] payload)
+    private static void writeFrame(DataOutputStream out, int type, int flags, int stream, byte[] payload)
             throws IOException {
         out.writeInt(payload.length << Byte.SIZE | type);
         out.writeByte(flags);
@@ -219,18 +222,18 @@ class UnaryCallsTest {
     }
 
     @Test
-    void more_short_answers_in_one_turn_than_a_window_takes_all_arrive() throws Exception {
+    void response_batch_larger_than_the_flow_control_window_is_fully_delivered() throws Exception {
         HttpClient client = frames.client();
         for (int round = 0; round < 3; round++) {
             List<Future<Buffer>> bodies = new ArrayList<>();
-            List<Waiting> calls = new ArrayList<>();
+            List<PendingCall> calls = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 HttpClientRequest request = request(client, "Later");
                 bodies.add(request.response().compose(HttpClientResponse::body));
-                request.end(framed(put(round + "/" + i)));
+                request.end(toGrpcFrame(put(round + "/" + i)));
             }
             for (int i = 0; i < 100; i++) {
-                calls.add(waiting(round + "/" + i));
+                calls.add(awaitPendingCall(round + "/" + i));
             }
 
             WakeupBatch.wrap(() -> {
@@ -241,153 +244,154 @@ class UnaryCallsTest {
                     .run();
 
             for (int i = 0; i < 100; i++) {
-                assertThat(get(bodies.get(i))).isEqualTo(framed(put(80 * i)));
+                assertThat(awaitResult(bodies.get(i))).isEqualTo(toGrpcFrame(put(80 * i)));
             }
         }
     }
 
     @Test
-    void an_answer_larger_than_a_frame_is_several() throws Exception {
-        Buffer whole = framed(put(500_000));
-        assertThat(call(request(frames.client(), "Echo"), whole)).isEqualTo(new Answer(whole, "0", ""));
+    void response_larger_than_a_frame_arrives_intact() throws Exception {
+        Buffer frame = toGrpcFrame(put(500_000));
+        assertThat(call(request(frames.client(), "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
     }
 
     @Test
-    void a_client_may_do_without_a_table_of_headers() throws Exception {
+    void client_with_a_header_table_size_of_zero_is_served() throws Exception {
         HttpClient client = frames.client(new Http2Settings().setHeaderTableSize(0));
-        Buffer whole = framed(put(10));
+        Buffer frame = toGrpcFrame(put(10));
         for (int i = 0; i < 3; i++) {
-            assertThat(call(request(client, "Echo"), whole)).isEqualTo(new Answer(whole, "0", ""));
+            assertThat(call(request(client, "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
         }
     }
 
     @Test
-    void an_error_says_what_and_why() throws Exception {
-        Answer answer = call(request(frames.client(), "Fail"), framed(put(1)));
-        assertThat(answer).isEqualTo(new Answer(Buffer.buffer(), "10", "100 %25 wrong: %C3%A4"));
+    void error_has_a_status_code_and_a_percent_encoded_message() throws Exception {
+        GrpcResponse response = call(request(frames.client(), "Fail"), toGrpcFrame(put(1)));
+        assertThat(response).isEqualTo(new GrpcResponse(Buffer.buffer(), "10", "100 %25 wrong: %C3%A4"));
     }
 
     @Test
-    void what_cannot_be_read_is_refused() throws Exception {
+    void malformed_request_is_rejected() throws Exception {
         HttpClient client = frames.client();
         Buffer tooLong = Buffer.buffer().appendByte((byte) 0).appendInt(MAX_MESSAGE_BYTES + 1);
         Buffer negative = Buffer.buffer().appendByte((byte) 0).appendInt(-1);
         Buffer compressed = Buffer.buffer().appendByte((byte) 1).appendInt(0);
-        Buffer nonsense = Buffer.buffer().appendByte((byte) 0).appendInt(1).appendByte((byte) 0xFF);
+        Buffer malformed = Buffer.buffer().appendByte((byte) 0).appendInt(1).appendByte((byte) 0xFF);
         assertThat(call(request(client, "Echo"), tooLong).status()).isEqualTo("8");
         assertThat(call(request(client, "Echo"), negative).status()).isEqualTo("8");
         assertThat(call(request(client, "Echo"), compressed).status()).isEqualTo("13");
-        assertThat(call(request(client, "Echo"), nonsense).status()).isEqualTo("13");
+        assertThat(call(request(client, "Echo"), malformed).status()).isEqualTo("13");
         assertThat(call(request(client, "Echo"), Buffer.buffer(new byte[3])).status())
                 .isEqualTo("13");
         assertThat(call(request(client, "Echo")).status()).isEqualTo("13");
     }
 
     @Test
-    void an_answer_to_a_client_that_gave_up_is_dropped() throws Exception {
+    void response_to_a_cancelled_call_is_dropped() throws Exception {
         HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(10));
         for (String key : new String[] {"before", "after"}) {
             HttpClientRequest request = request(client, "Later");
-            request.end(framed(put(key)));
-            Waiting call = waiting(key);
+            request.end(toGrpcFrame(put(key)));
+            PendingCall call = awaitPendingCall(key);
             if (key.equals("after")) {
                 call.reply().send(new byte[1000]);
-                get(request.response()); // The headers have arrived, but flow control blocks the body.
+                awaitResult(request.response()); // The headers have arrived, but flow control blocks the body.
             }
-            get(request.reset());
+            awaitResult(request.reset());
             await().until(() -> call.caller().hasGivenUp());
             if (key.equals("before")) {
                 call.reply().send(new byte[1000]);
             }
-            assertThat(call.givenUp()).hasValue(key.equals("before") ? 1 : 0);
+            assertThat(call.cancellations()).hasValue(key.equals("before") ? 1 : 0);
         }
-        Buffer whole = framed(put(10));
-        assertThat(call(request(client, "Echo"), whole)).isEqualTo(new Answer(whole, "0", ""));
+        Buffer frame = toGrpcFrame(put(10));
+        assertThat(call(request(client, "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
     }
 
     @Test
-    void a_call_ends_when_its_client_stops_waiting() throws Exception {
+    void grpc_timeout_header_is_validated_and_enforced() throws Exception {
         HttpClient client = frames.client();
         // Double the deadline until a request reaches the method before it expires.
-        for (long millis = 20; !waiting.containsKey("slow"); millis *= 2) {
-            Answer answer = call(request(client, "Later").putHeader("grpc-timeout", millis + "m"), framed(put("slow")));
-            assertThat(answer).isEqualTo(new Answer(Buffer.buffer(), "4", "context deadline exceeded"));
+        for (long millis = 20; !pending.containsKey("slow"); millis *= 2) {
+            GrpcResponse response =
+                    call(request(client, "Later").putHeader("grpc-timeout", millis + "m"), toGrpcFrame(put("slow")));
+            assertThat(response).isEqualTo(new GrpcResponse(Buffer.buffer(), "4", "context deadline exceeded"));
         }
-        Waiting call = waiting("slow");
+        PendingCall call = awaitPendingCall("slow");
         assertThat(call.caller().hasGivenUp()).isTrue();
-        await().until(() -> call.givenUp().get() == 1);
+        await().until(() -> call.cancellations().get() == 1);
         call.reply().send(new byte[1]);
 
-        assertThat(call(request(client, "Echo").putHeader("grpc-timeout", "0S"), framed(put(1)))
+        assertThat(call(request(client, "Echo").putHeader("grpc-timeout", "0S"), toGrpcFrame(put(1)))
                         .status())
                 .isEqualTo("4");
-        for (String patient : new String[] {"1H", "99999999H", "2M", "90S", "90000m", "99999999u"}) {
-            assertThat(call(request(client, "Echo").putHeader("grpc-timeout", patient), framed(put(1)))
+        for (String validTimeout : new String[] {"1H", "99999999H", "2M", "90S", "90000m", "99999999u"}) {
+            assertThat(call(request(client, "Echo").putHeader("grpc-timeout", validTimeout), toGrpcFrame(put(1)))
                             .status())
                     .isEqualTo("0");
         }
-        for (String wrong : new String[] {"S", "1", "-1S", "1s", "123456789S", ""}) {
-            assertThat(call(request(client, "Echo").putHeader("grpc-timeout", wrong), framed(put(1)))
+        for (String invalidTimeout : new String[] {"S", "1", "-1S", "1s", "123456789S", ""}) {
+            assertThat(call(request(client, "Echo").putHeader("grpc-timeout", invalidTimeout), toGrpcFrame(put(1)))
                             .status())
                     .isEqualTo("13");
         }
     }
 
     @Test
-    void a_client_that_requires_a_leader_is_refused_without_one() throws Exception {
+    void client_that_requires_a_leader_is_refused_without_one() throws Exception {
         HttpClient client = frames.client();
         hasLeader = false;
-        assertThat(call(request(client, "Echo").putHeader("hasleader", "true"), framed(put(1))))
-                .isEqualTo(new Answer(Buffer.buffer(), "14", "etcdserver: no leader"));
-        assertThat(call(request(client, "Echo"), framed(put(1))).status()).isEqualTo("0");
+        assertThat(call(request(client, "Echo").putHeader("hasleader", "true"), toGrpcFrame(put(1))))
+                .isEqualTo(new GrpcResponse(Buffer.buffer(), "14", "etcdserver: no leader"));
+        assertThat(call(request(client, "Echo"), toGrpcFrame(put(1))).status()).isEqualTo("0");
         hasLeader = true;
-        assertThat(call(request(client, "Echo").putHeader("hasleader", "true"), framed(put(1)))
+        assertThat(call(request(client, "Echo").putHeader("hasleader", "true"), toGrpcFrame(put(1)))
                         .status())
                 .isEqualTo("0");
     }
 
     @Test
-    void what_nobody_serves_says_so() throws Exception {
+    void unknown_method_or_encoding_returns_unimplemented() throws Exception {
         HttpClient client = frames.client();
-        assertThat(call(request(client, "Unknown"), framed(put(1))))
-                .isEqualTo(new Answer(Buffer.buffer(), "12", "unknown method Unknown for service test"));
-        assertThat(call(request(client, "Echo").putHeader("grpc-encoding", "gzip"), framed(put(1))))
-                .isEqualTo(new Answer(
+        assertThat(call(request(client, "Unknown"), toGrpcFrame(put(1))))
+                .isEqualTo(new GrpcResponse(Buffer.buffer(), "12", "unknown method Unknown for service test"));
+        assertThat(call(request(client, "Echo").putHeader("grpc-encoding", "gzip"), toGrpcFrame(put(1))))
+                .isEqualTo(new GrpcResponse(
                         Buffer.buffer(), "12", "grpc: Decompressor is not installed for grpc-encoding \"gzip\""));
-        assertThat(call(request(client, "Echo").putHeader("grpc-encoding", "identity"), framed(put(1)))
+        assertThat(call(request(client, "Echo").putHeader("grpc-encoding", "identity"), toGrpcFrame(put(1)))
                         .status())
                 .isEqualTo("0");
     }
 
     @Test
-    void all_kinds_of_grpc_are_served_and_what_is_none_is_a_page() throws Exception {
+    void content_type_routes_a_request_to_grpc_or_http() throws Exception {
         HttpClient client = frames.client();
-        Buffer whole = framed(put(10));
+        Buffer frame = toGrpcFrame(put(10));
         for (String type : new String[] {"application/grpc+proto", "application/grpc;charset=utf-8"}) {
-            assertThat(call(request(client, "Echo").putHeader("content-type", type), whole))
-                    .isEqualTo(new Answer(whole, "0", ""));
+            assertThat(call(request(client, "Echo").putHeader("content-type", type), frame))
+                    .isEqualTo(new GrpcResponse(frame, "0", ""));
         }
-        assertThat(frames.pages()).isEmpty();
+        assertThat(frames.httpPaths()).isEmpty();
 
-        call(request(client, "Echo").putHeader("content-type", "application/json"), whole);
-        call(get(client.request(HttpMethod.GET, "/page")));
-        assertThat(frames.pages()).containsExactly("/test/Echo", "/page");
+        call(request(client, "Echo").putHeader("content-type", "application/json"), frame);
+        call(awaitResult(client.request(HttpMethod.GET, "/page")));
+        assertThat(frames.httpPaths()).containsExactly("/test/Echo", "/page");
     }
 
     @Test
-    void a_browser_is_answered_in_grpc_web() throws Exception {
-        Buffer whole = framed(put(10));
+    void grpc_web_request_gets_a_grpc_web_response() throws Exception {
+        Buffer frame = toGrpcFrame(put(10));
         HttpClientRequest request = request(frames.client(), "Echo").putHeader("content-type", "application/grpc-web");
-        Buffer answer = call(request, whole).body();
+        Buffer response = call(request, frame).body();
 
-        assertThat(answer.getBuffer(0, whole.length())).isEqualTo(whole);
-        assertThat(answer.getByte(whole.length())).isEqualTo((byte) 0x80); // gRPC-Web sends trailers in the body.
-        assertThat(answer.getString(whole.length() + 5, answer.length())).contains("grpc-status:0");
+        assertThat(response.getBuffer(0, frame.length())).isEqualTo(frame);
+        assertThat(response.getByte(frame.length())).isEqualTo((byte) 0x80); // gRPC-Web sends trailers in the body.
+        assertThat(response.getString(frame.length() + 5, response.length())).contains("grpc-status:0");
     }
 
     /** Compressed messages are rejected, because their decompressed size is unbounded. */
     @Test
-    void a_browser_does_not_send_compressed_messages() throws Exception {
+    void compressed_grpc_web_request_is_rejected() throws Exception {
         HttpClientRequest request = request(frames.client(), "Echo")
                 .putHeader("content-type", "application/grpc-web")
                 .putHeader("grpc-encoding", "gzip");

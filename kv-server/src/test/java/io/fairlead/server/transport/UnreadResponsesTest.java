@@ -23,7 +23,7 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void a_client_with_much_unread_data_waits_until_it_has_read_half() {
+    void client_with_too_much_unread_data_is_paused_until_it_catches_up() {
         UnreadResponses.Client reader = client("reader");
         reader.add(4 * MIB);
         assertThat(reader.isBehind()).isTrue();
@@ -37,7 +37,7 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void a_client_that_blocks_only_itself_is_closed_after_20_seconds() {
+    void client_that_stops_reading_is_closed_after_20_seconds() {
         UnreadResponses.Client idle = client("idle");
         idle.add(4 * MIB);
         idle.whenCaughtUp(() -> events.add("read"));
@@ -63,7 +63,7 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void a_client_without_unread_data_waits_only_briefly_for_others() {
+    void client_without_unread_data_is_paused_only_briefly_when_memory_is_full() {
         budget.open(Use.RESPONSES).charge(33 * MIB);
         UnreadResponses.Client other = client("other");
         assertThat(other.isBehind()).isTrue();
@@ -75,7 +75,7 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void a_shared_payload_is_charged_once_until_its_last_reader_is_done() {
+    void shared_payload_is_charged_once_until_its_last_reader_is_done() {
         SharedPayloads payloads = new SharedPayloads(budget);
         byte[] body = new byte[1000];
         SharedPayloads.Hold first = payloads.hold(body, () -> {});

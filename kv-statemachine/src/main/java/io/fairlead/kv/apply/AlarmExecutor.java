@@ -35,30 +35,30 @@ public final class AlarmExecutor {
                 || request.getAlarm() == AlarmType.UNRECOGNIZED) {
             return KvResult.failed(KvError.INVALID_ALARM);
         }
-        List<AlarmMember> alarms = new ArrayList<>(store.alarms().raised().alarms());
-        List<AlarmMember> named = new ArrayList<>();
-        AlarmMember asked = AlarmMember.newBuilder()
+        List<AlarmMember> alarms = new ArrayList<>(store.alarms().activeAlarms().alarms());
+        List<AlarmMember> reported = new ArrayList<>();
+        AlarmMember requested = AlarmMember.newBuilder()
                 .setMemberID(request.getMemberID())
                 .setAlarm(request.getAlarm())
                 .build();
         switch (request.getAction()) {
             case GET ->
-                Stream.concat(alarms.stream(), differing().stream())
+                Stream.concat(alarms.stream(), mismatchAlarms().stream())
                         .distinct()
                         .filter(alarm -> request.getAlarm() == AlarmType.NONE || alarm.getAlarm() == request.getAlarm())
-                        .forEach(named::add);
+                        .forEach(reported::add);
             case ACTIVATE -> {
                 if (request.getAlarm() != AlarmType.NONE) {
-                    if (!alarms.contains(asked)) {
-                        alarms.add(asked);
+                    if (!alarms.contains(requested)) {
+                        alarms.add(requested);
                     }
-                    named.add(asked);
+                    reported.add(requested);
                 }
             }
             case DEACTIVATE -> {
-                boolean wasRaised = alarms.remove(asked);
-                if (forget(asked) || wasRaised) {
-                    named.add(asked);
+                boolean wasRaised = alarms.remove(requested);
+                if (clearMismatchAlarm(requested) || wasRaised) {
+                    reported.add(requested);
                 }
             }
             default -> throw new IllegalArgumentException("unknown alarm action");
@@ -72,13 +72,13 @@ public final class AlarmExecutor {
                             .setMember(request.getMemberID())
                             .build());
         }
-        return answer(named);
+        return toResult(reported);
     }
 
     /** Raises or clears the alarm of a quota, unless an operator has raised the same alarm. */
     public KvResult execute(QuotaAlarmRequest request) {
         long member = request.getOrigin().getMember();
-        RaisedAlarms raised = store.alarms().raised();
+        RaisedAlarms raised = store.alarms().activeAlarms();
         if (raised.origins().stream()
                 .noneMatch(origin -> origin.getMember() == member && origin.getQuotaBytes() == 0)) {
             AlarmMember alarm = AlarmMember.newBuilder()
@@ -102,8 +102,8 @@ public final class AlarmExecutor {
      * Returns a CORRUPT alarm for each member whose store differs from the majority. These alarms do not block other
      * members.
      */
-    private List<AlarmMember> differing() {
-        return store.comparisons().newest().getDifferingList().stream()
+    private List<AlarmMember> mismatchAlarms() {
+        return store.comparisons().latestComparison().getDifferingList().stream()
                 .map(member -> AlarmMember.newBuilder()
                         .setMemberID(member)
                         .setAlarm(AlarmType.CORRUPT)
@@ -111,26 +111,26 @@ public final class AlarmExecutor {
                 .toList();
     }
 
-    private boolean forget(AlarmMember asked) {
-        if (!differing().contains(asked)) {
+    private boolean clearMismatchAlarm(AlarmMember requested) {
+        if (!mismatchAlarms().contains(requested)) {
             return false;
         }
-        StoreComparison newest = store.comparisons().newest();
+        StoreComparison newest = store.comparisons().latestComparison();
         store.comparisons()
                 .set(newest.toBuilder()
                         .clearDiffering()
                         .addAllDiffering(newest.getDifferingList().stream()
-                                .filter(member -> member != asked.getMemberID())
+                                .filter(member -> member != requested.getMemberID())
                                 .toList())
                         .build());
         return true;
     }
 
-    private KvResult answer(List<AlarmMember> named) {
+    private KvResult toResult(List<AlarmMember> reported) {
         ProtoWriter out = new ProtoWriter(64);
-        for (AlarmMember alarm : named) {
+        for (AlarmMember alarm : reported) {
             byte[] bytes = alarm.toByteArray();
-            out.message(ALARMS, bytes, 0, bytes.length);
+            out.writeMessage(ALARMS, bytes, 0, bytes.length);
         }
         return KvResult.of(store.keys().revision(), out.toByteArray());
     }

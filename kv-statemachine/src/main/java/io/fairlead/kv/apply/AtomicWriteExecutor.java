@@ -52,7 +52,7 @@ public final class AtomicWriteExecutor {
      * @param user the owner of the granted leases; empty if authentication is disabled
      * @param term the term of the command's log entry
      */
-    public KvResult execute(AtomicWriteRequest write, String user, long term, int maxAnswerBytes) {
+    public KvResult execute(AtomicWriteRequest write, String user, long term, int maxResponseBytes) {
         TxnRequest txn = write.getTxn();
         if (write.getTerm() != 0 && write.getTerm() != term) {
             return KvResult.failed(KvError.LEADER_CHANGED);
@@ -60,8 +60,8 @@ public final class AtomicWriteExecutor {
         if (!isWellFormed(write)) {
             return KvResult.failed(KvError.MALFORMED_COMMAND);
         }
-        if (!Txns.holds(keys, txn)) {
-            return keyExecutor.txn(txn, maxAnswerBytes);
+        if (!Txns.comparesSucceed(keys, txn)) {
+            return keyExecutor.txn(txn, maxResponseBytes);
         }
         Map<Long, List<byte[]>> revoked = attachedKeys(write.getRevokesList());
         Exemption exemption = exemptionOf(write);
@@ -75,13 +75,13 @@ public final class AtomicWriteExecutor {
             }
             granted.add(grant.getID());
         }
-        KvResult result = keyExecutor.txn(txn.toBuilder().clearCompare().build(), exemption, maxAnswerBytes);
+        KvResult result = keyExecutor.txn(txn.toBuilder().clearCompare().build(), exemption, maxResponseBytes);
         if (result.isError() && result.error() != KvError.DONE_RESPONSE_TOO_LARGE) {
             granted.forEach(leases::remove);
             return result;
         }
-        writeLastValues(write.getRemovalsList());
-        remove(write.getRemovalsList(), revoked);
+        writeValuesBeforeRemoval(write.getRemovalsList());
+        removeKeysAndLeases(write.getRemovalsList(), revoked);
         return result.isError() ? KvResult.unanswered(keys.revision()) : KvResult.of(keys.revision(), result.body());
     }
 
@@ -97,9 +97,9 @@ public final class AtomicWriteExecutor {
     }
 
     private static boolean isWellFormed(AtomicWriteRequest write) {
-        boolean commitsFirst = Txns.mayChangeMuch(write.getTxn()) || Txns.readsPast(write.getTxn());
+        boolean commitsFirst = Txns.mayBeLargeWrite(write.getTxn()) || Txns.readsPastRevision(write.getTxn());
         return !(commitsFirst && write.getGrantsCount() > 0)
-                && !attaches(write.getTxn().getSuccessList(), write.getRevokesList())
+                && !attachesKeyToAny(write.getTxn().getSuccessList(), write.getRevokesList())
                 && write.getRemovalsList().stream()
                         .noneMatch(removal -> removal.getKey().isEmpty())
                 && write.getRemovalsList().stream()
@@ -109,12 +109,12 @@ public final class AtomicWriteExecutor {
                         == write.getRemovalsCount();
     }
 
-    private static boolean attaches(List<RequestOp> branch, List<Long> leases) {
+    private static boolean attachesKeyToAny(List<RequestOp> branch, List<Long> leases) {
         return !leases.isEmpty()
                 && branch.stream()
                         .anyMatch(op -> op.hasRequestTxn()
-                                ? attaches(op.getRequestTxn().getSuccessList(), leases)
-                                        || attaches(op.getRequestTxn().getFailureList(), leases)
+                                ? attachesKeyToAny(op.getRequestTxn().getSuccessList(), leases)
+                                        || attachesKeyToAny(op.getRequestTxn().getFailureList(), leases)
                                 : op.hasRequestPut()
                                         && leases.contains(op.getRequestPut().getLease()));
     }
@@ -130,8 +130,8 @@ public final class AtomicWriteExecutor {
         Map<Long, List<byte[]>> attached = new LinkedHashMap<>();
         for (long id : ids) {
             if (leases.find(id) != null) {
-                LeaseTable.Keys first = leases.keys(id, LeaseExecutor.MAX_KEYS, MAX_KEY_BYTES);
-                if (first.isAll()) {
+                LeaseTable.KeyPage first = leases.keys(id, LeaseExecutor.MAX_KEYS, MAX_KEY_BYTES);
+                if (first.isLastPage()) {
                     attached.put(id, first.keys());
                 }
             }
@@ -139,7 +139,7 @@ public final class AtomicWriteExecutor {
         return attached;
     }
 
-    private void writeLastValues(List<Removal> removals) {
+    private void writeValuesBeforeRemoval(List<Removal> removals) {
         keys.beginWrite();
         for (Removal removal : removals) {
             byte[] key = removal.getKey().toByteArray();
@@ -150,15 +150,15 @@ public final class AtomicWriteExecutor {
         keys.endWrite();
     }
 
-    private void remove(List<Removal> removals, Map<Long, List<byte[]>> revoked) {
+    private void removeKeysAndLeases(List<Removal> removals, Map<Long, List<byte[]>> revoked) {
         keys.beginWrite();
         removals.forEach(removal -> keys.delete(KeyRange.of(removal.getKey().toByteArray())));
-        List<byte[]> gone = new ArrayList<>();
+        List<byte[]> deletedKeys = new ArrayList<>();
         revoked.forEach((lease, attached) -> attached.stream()
                 .filter(key -> keys.get(key, 0, false, found) && found.lease() == lease)
-                .forEach(gone::add));
-        keys.deleteLive(gone);
-        tree.deleted(gone);
+                .forEach(deletedKeys::add));
+        keys.deleteExistingKeys(deletedKeys);
+        tree.onLeaseKeysDeleted(deletedKeys);
         keys.endWrite();
         revoked.keySet().forEach(leases::remove);
     }

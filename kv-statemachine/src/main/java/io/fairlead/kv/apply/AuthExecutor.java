@@ -59,16 +59,16 @@ public final class AuthExecutor {
     }
 
     /** Aborts an auth change, and carries the error for the client. */
-    private static final class Refused extends RuntimeException {
+    private static final class RejectedChangeException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final transient KvResult result;
 
-        Refused(KvError error) {
+        RejectedChangeException(KvError error) {
             this(KvResult.failed(error));
         }
 
-        Refused(KvResult result) {
+        RejectedChangeException(KvResult result) {
             super(result.errorMessage(), null, false, false);
             this.result = result;
         }
@@ -76,15 +76,15 @@ public final class AuthExecutor {
 
     /** Executes a change of users, roles, permissions or the authentication status. */
     public KvResult execute(ChangeAuthRequest request) {
-        return execute(() -> change(request));
+        return execute(() -> applyChange(request));
     }
 
     /** Executes a change of a grant, an API token or an anonymous user. */
     public KvResult execute(ChangeAccessRequest request) {
         return execute(() -> switch (request.getChangeCase()) {
             case SET_GRANT -> setGrant(request.getSetGrant());
-            case PUT_USER -> putSpecialUser(request.getPutUser());
-            case CHANGE_NOT_SET -> throw new Refused(KvError.MALFORMED_COMMAND);
+            case PUT_USER -> putTokenOrAnonymousUser(request.getPutUser());
+            case CHANGE_NOT_SET -> throw new RejectedChangeException(KvError.MALFORMED_COMMAND);
         });
     }
 
@@ -95,17 +95,17 @@ public final class AuthExecutor {
                 table.set(state.toBuilder().setRevision(state.getRevision() + 1).build());
             }
             return KvResult.of(store.keys().revision());
-        } catch (Refused e) {
+        } catch (RejectedChangeException e) {
             return e.result;
         }
     }
 
     /** Applies an auth change. Returns whether the auth revision must be incremented. */
-    private boolean change(ChangeAuthRequest request) {
+    private boolean applyChange(ChangeAuthRequest request) {
         return switch (request.getChangeCase()) {
             case ENABLE -> enable(request.getEnable().getTokenKey());
             case DISABLE -> disable();
-            case ADD_USER -> add(request.getAddUser(), request.getSaslSecret());
+            case ADD_USER -> addUser(request.getAddUser(), request.getSaslSecret());
             case DELETE_USER -> deleteUser(request.getDeleteUser().getName());
             case CHANGE_PASSWORD -> changePassword(request.getChangePassword(), request.getSaslSecret());
             case GRANT_ROLE ->
@@ -117,9 +117,9 @@ public final class AuthExecutor {
                         request.getRevokeRole().getRole());
             case ADD_ROLE -> addRole(request.getAddRole().getName());
             case DELETE_ROLE -> deleteRole(request.getDeleteRole().getRole());
-            case GRANT_PERMISSION -> grant(request.getGrantPermission());
-            case REVOKE_PERMISSION -> revoke(request.getRevokePermission());
-            case CHANGE_NOT_SET -> throw new Refused(KvError.MALFORMED_COMMAND);
+            case GRANT_PERMISSION -> grantPermission(request.getGrantPermission());
+            case REVOKE_PERMISSION -> revokePermission(request.getRevokePermission());
+            case CHANGE_NOT_SET -> throw new RejectedChangeException(KvError.MALFORMED_COMMAND);
         };
     }
 
@@ -130,10 +130,10 @@ public final class AuthExecutor {
         }
         User root = accounts.user(Accounts.ROOT);
         if (root == null) {
-            throw new Refused(KvError.ROOT_USER_MISSING);
+            throw new RejectedChangeException(KvError.ROOT_USER_MISSING);
         }
         if (!root.getRolesList().contains(Accounts.ROOT)) {
-            throw new Refused(KvError.ROOT_ROLE_MISSING);
+            throw new RejectedChangeException(KvError.ROOT_ROLE_MISSING);
         }
         table.set(accounts.state().toBuilder()
                 .setEnabled(true)
@@ -170,32 +170,32 @@ public final class AuthExecutor {
         return true;
     }
 
-    private boolean add(AuthUserAddRequest request, ByteString saslSecret) {
+    private boolean addUser(AuthUserAddRequest request, ByteString saslSecret) {
         requireName(request.getName(), KvError.USER_EMPTY);
         if (accounts.user(request.getName()) != null) {
-            throw new Refused(KvError.USER_EXISTS);
+            throw new RejectedChangeException(KvError.USER_EXISTS);
         }
         User.Builder user = User.newBuilder().setName(request.getNameBytes()).setOptions(request.getOptions());
         if (!request.getOptions().getNoPassword()) {
-            user.setPassword(password(request.getHashedPassword())).setSaslSecret(saslSecret);
+            user.setPassword(decodePasswordHash(request.getHashedPassword())).setSaslSecret(saslSecret);
         }
         put(user.build());
         return true;
     }
 
-    private boolean putSpecialUser(User user) {
+    private boolean putTokenOrAnonymousUser(User user) {
         String name = user.getName().toStringUtf8();
         requireName(name, KvError.USER_EMPTY);
         User existing = accounts.user(name);
         if (existing != null && !(existing.getAnonymous() && user.getAnonymous())) {
-            throw new Refused(KvError.USER_EXISTS);
+            throw new RejectedChangeException(KvError.USER_EXISTS);
         }
         ApiToken token = user.getApiToken();
         if (user.hasApiToken() && accounts.apiToken(token.getHash()) != null) {
-            throw invalid("another API token has the same value");
+            throw invalidChange("another API token has the same value");
         }
-        if (!token.getUser().isEmpty() && Accounts.isSpecial(user(token.getUser()))) {
-            throw invalid("an API token cannot be bound to another token or to anonymous callers");
+        if (!token.getUser().isEmpty() && Accounts.isSpecial(requireUser(token.getUser()))) {
+            throw invalidChange("an API token cannot be bound to another token or to anonymous callers");
         }
         user.getRolesList().forEach(role -> checkGrantable(user, role));
         put(user);
@@ -204,14 +204,14 @@ public final class AuthExecutor {
 
     private void checkGrantable(User user, String role) {
         if (!role.equals(Accounts.ROOT)) {
-            role(role);
+            requireRole(role);
         } else if (user.getAnonymous()) {
-            throw invalid("anonymous callers cannot have the root role");
+            throw invalidChange("anonymous callers cannot have the root role");
         }
     }
 
-    private static Refused invalid(String reason) {
-        return new Refused(KvResult.failed(KvError.INVALID_AUTH_MANAGEMENT, reason));
+    private static RejectedChangeException invalidChange(String reason) {
+        return new RejectedChangeException(KvResult.failed(KvError.INVALID_AUTH_MANAGEMENT, reason));
     }
 
     private void put(User user) {
@@ -227,7 +227,7 @@ public final class AuthExecutor {
     }
 
     private void checkLimits(@Nullable MessageLite before, MessageLite after, Totals next) {
-        if (store.limits().hasDefaults()) {
+        if (store.limits().enforcesDefaultLimits()) {
             Totals now = accounts.totals();
             checkLimit(Kind.ITEM, before == null ? 0 : before.getSerializedSize(), after.getSerializedSize());
             checkLimit(Kind.USERS, now.users(), next.users());
@@ -240,32 +240,32 @@ public final class AuthExecutor {
     private void checkLimit(Kind kind, long before, long after) {
         Limits limits = store.limits().limits();
         if (after > Math.max(before, limits.effective(DefaultLimit.AUTH).most(kind))) {
-            throw new Refused(limits.exceeded(DefaultLimit.AUTH, kind));
+            throw new RejectedChangeException(limits.exceeded(DefaultLimit.AUTH, kind));
         }
     }
 
     private static void requireName(String name, KvError ifEmpty) {
         if (name.isEmpty()) {
-            throw new Refused(ifEmpty);
+            throw new RejectedChangeException(ifEmpty);
         }
         if (ByteString.copyFromUtf8(name).size() > MAX_NAME_BYTES) {
-            throw new Refused(KvError.NAME_TOO_LONG);
+            throw new RejectedChangeException(KvError.NAME_TOO_LONG);
         }
     }
 
-    private static ByteString password(String hashed) {
+    private static ByteString decodePasswordHash(String hashed) {
         try {
             return ByteString.copyFrom(Base64.getDecoder().decode(hashed));
         } catch (IllegalArgumentException e) {
-            throw new Refused(KvError.MALFORMED_COMMAND);
+            throw new RejectedChangeException(KvError.MALFORMED_COMMAND);
         }
     }
 
     private boolean deleteUser(String name) {
         if (accounts.isEnabled() && name.equals(Accounts.ROOT)) {
-            throw new Refused(KvError.INVALID_AUTH_MANAGEMENT);
+            throw new RejectedChangeException(KvError.INVALID_AUTH_MANAGEMENT);
         }
-        user(name);
+        requireUser(name);
         table.removeUser(name);
         // Delete the user's API tokens too, or a later user of the same name would inherit them.
         removeUsers(user -> user.getApiToken().getUser().equals(name));
@@ -279,22 +279,22 @@ public final class AuthExecutor {
                 .forEach(user -> table.removeUser(user.getName().toStringUtf8()));
     }
 
-    private User user(String name) {
+    private User requireUser(String name) {
         User user = accounts.user(name);
         if (user == null) {
-            throw new Refused(KvError.USER_NOT_FOUND);
+            throw new RejectedChangeException(KvError.USER_NOT_FOUND);
         }
         return user;
     }
 
     private boolean changePassword(AuthUserChangePasswordRequest request, ByteString saslSecret) {
-        User user = user(request.getName());
+        User user = requireUser(request.getName());
         if (Accounts.isSpecial(user)) {
-            throw invalid("this name stands for an API token or for anonymous callers, which have no password");
+            throw invalidChange("this name stands for an API token or for anonymous callers, which have no password");
         }
         if (!user.getOptions().getNoPassword()) {
             put(user.toBuilder()
-                    .setPassword(password(request.getHashedPassword()))
+                    .setPassword(decodePasswordHash(request.getHashedPassword()))
                     .setSaslSecret(saslSecret)
                     .build());
         }
@@ -315,9 +315,9 @@ public final class AuthExecutor {
     }
 
     private User userWithEditableRoles(String name) {
-        User user = user(name);
+        User user = requireUser(name);
         if (Accounts.isSpecial(user)) {
-            throw invalid(
+            throw invalidChange(
                     "the role of an API token or of anonymous callers is set with kvctl token or kvctl anonymous");
         }
         return user;
@@ -325,15 +325,15 @@ public final class AuthExecutor {
 
     private boolean revokeRole(String name, String role) {
         if (accounts.isEnabled() && name.equals(Accounts.ROOT) && role.equals(Accounts.ROOT)) {
-            throw new Refused(KvError.INVALID_AUTH_MANAGEMENT);
+            throw new RejectedChangeException(KvError.INVALID_AUTH_MANAGEMENT);
         }
-        if (!takeFrom(userWithEditableRoles(name), role)) {
-            throw new Refused(KvError.ROLE_NOT_GRANTED);
+        if (!removeRoleFromUser(userWithEditableRoles(name), role)) {
+            throw new RejectedChangeException(KvError.ROLE_NOT_GRANTED);
         }
         return true;
     }
 
-    private boolean takeFrom(User user, String role) {
+    private boolean removeRoleFromUser(User user, String role) {
         if (!user.getRolesList().contains(role)) {
             return false;
         }
@@ -346,38 +346,38 @@ public final class AuthExecutor {
     private boolean addRole(String name) {
         requireName(name, KvError.ROLE_EMPTY);
         if (accounts.role(name) != null) {
-            throw new Refused(KvError.ROLE_EXISTS);
+            throw new RejectedChangeException(KvError.ROLE_EXISTS);
         }
         put(Role.newBuilder().setName(ByteString.copyFromUtf8(name)).build());
         return true;
     }
 
-    private Role role(String name) {
+    private Role requireRole(String name) {
         Role role = accounts.role(name);
         if (role == null) {
-            throw new Refused(KvError.ROLE_NOT_FOUND);
+            throw new RejectedChangeException(KvError.ROLE_NOT_FOUND);
         }
         return role;
     }
 
     private boolean deleteRole(String name) {
         if (accounts.isEnabled() && name.equals(Accounts.ROOT)) {
-            throw new Refused(KvError.INVALID_AUTH_MANAGEMENT);
+            throw new RejectedChangeException(KvError.INVALID_AUTH_MANAGEMENT);
         }
-        role(name);
+        requireRole(name);
         table.removeRole(name);
         removeUsers(user -> Accounts.isSpecial(user) && user.getRolesList().contains(name));
-        accounts.users().forEach(user -> takeFrom(user, name));
+        accounts.users().forEach(user -> removeRoleFromUser(user, name));
         return true;
     }
 
-    private boolean grant(AuthRoleGrantPermissionRequest request) {
+    private boolean grantPermission(AuthRoleGrantPermissionRequest request) {
         if (!request.hasPerm()) {
-            throw new Refused(KvError.PERMISSION_NOT_GIVEN);
+            throw new RejectedChangeException(KvError.PERMISSION_NOT_GIVEN);
         }
         Permission granted = validate(request.getPerm());
-        Role role = role(request.getName());
-        List<Permission> permissions = without(role, granted.getKey(), granted.getRangeEnd());
+        Role role = requireRole(request.getName());
+        List<Permission> permissions = permissionsExcept(role, granted.getKey(), granted.getRangeEnd());
         permissions.add(granted);
         put(role, permissions);
         return true;
@@ -387,7 +387,7 @@ public final class AuthExecutor {
         KeyRange range = KeyRange.of(
                 granted.getKey().toByteArray(), granted.getRangeEnd().toByteArray());
         if (granted.getKey().isEmpty() || range.isEmpty() || granted.getPermType() == Permission.Type.UNRECOGNIZED) {
-            throw new Refused(KvError.INVALID_AUTH_MANAGEMENT);
+            throw new RejectedChangeException(KvError.INVALID_AUTH_MANAGEMENT);
         }
         return granted;
     }
@@ -403,13 +403,13 @@ public final class AuthExecutor {
     /** Grants may overlap, so each has permissions of its own, and revoking one leaves the others complete. */
     private boolean setGrant(SetGrant request) {
         if (request.getGrant().isEmpty()) {
-            throw new Refused(KvError.MALFORMED_COMMAND);
+            throw new RejectedChangeException(KvError.MALFORMED_COMMAND);
         }
-        Role role = role(request.getRole());
+        Role role = requireRole(request.getRole());
         List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
         boolean existed = permissions.removeIf(old -> old.getGrant().equals(request.getGrant()));
         if (!existed && request.getPermissionsCount() == 0) {
-            throw new Refused(KvError.PERMISSION_NOT_GRANTED);
+            throw new RejectedChangeException(KvError.PERMISSION_NOT_GRANTED);
         }
         for (Permission granted : request.getPermissionsList()) {
             permissions.add(
@@ -419,11 +419,11 @@ public final class AuthExecutor {
         return true;
     }
 
-    private boolean revoke(AuthRoleRevokePermissionRequest request) {
-        Role role = role(request.getRole());
-        List<Permission> permissions = without(role, request.getKey(), request.getRangeEnd());
+    private boolean revokePermission(AuthRoleRevokePermissionRequest request) {
+        Role role = requireRole(request.getRole());
+        List<Permission> permissions = permissionsExcept(role, request.getKey(), request.getRangeEnd());
         if (permissions.size() == role.getKeyPermissionCount()) {
-            throw new Refused(KvError.PERMISSION_NOT_GRANTED);
+            throw new RejectedChangeException(KvError.PERMISSION_NOT_GRANTED);
         }
         table.put(role.toBuilder()
                 .clearKeyPermission()
@@ -432,7 +432,7 @@ public final class AuthExecutor {
         return true;
     }
 
-    private static List<Permission> without(Role role, ByteString key, ByteString rangeEnd) {
+    private static List<Permission> permissionsExcept(Role role, ByteString key, ByteString rangeEnd) {
         List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
         permissions.removeIf(permission ->
                 permission.getKey().equals(key) && permission.getRangeEnd().equals(rangeEnd));

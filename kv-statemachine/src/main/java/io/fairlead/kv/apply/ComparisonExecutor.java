@@ -24,7 +24,7 @@ public final class ComparisonExecutor {
             AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).build();
 
     private final StoreWriter store;
-    private final List<StoreHashRequest> found = new ArrayList<>();
+    private final List<StoreHashRequest> newMismatches = new ArrayList<>();
 
     public ComparisonExecutor(StoreWriter store) {
         this.store = store;
@@ -44,54 +44,54 @@ public final class ComparisonExecutor {
      * Cancels the comparison in progress, whose hashes predate a repair. If the CORRUPT alarm is active, requests a new
      * comparison to recheck it.
      */
-    public void storesRepaired() {
-        boolean hasAlarm = store.alarms().raised().alarms().contains(NO_MAJORITY);
+    public void onStoresRepaired() {
+        boolean hasAlarm = store.alarms().activeAlarms().alarms().contains(NO_MAJORITY);
         store.comparisons().set(withoutHashes().setRechecksAlarm(hasAlarm).build());
     }
 
     private StoreComparison.Builder withoutHashes() {
-        return store.comparisons().newest().toBuilder()
+        return store.comparisons().latestComparison().toBuilder()
                 .clearIndex()
                 .clearVoters()
                 .clearHashes();
     }
 
     /** Records a member's store hash. Duplicates and hashes for earlier comparisons are ignored. */
-    public KvResult answer(StoreHashRequest said) {
-        StoreComparison before = store.comparisons().newest();
-        if (said.getIndex() == before.getIndex()
-                && before.getHashesList().stream().noneMatch(other -> other.getMember() == said.getMember())) {
-            StoreComparison now = before.toBuilder().addHashes(said).build();
-            judge(wrongIn(before), now);
+    public KvResult recordHash(StoreHashRequest request) {
+        StoreComparison before = store.comparisons().latestComparison();
+        if (request.getIndex() == before.getIndex()
+                && before.getHashesList().stream().noneMatch(other -> other.getMember() == request.getMember())) {
+            StoreComparison updated = before.toBuilder().addHashes(request).build();
+            evaluateHashes(findMismatches(before), updated);
         }
         return KvResult.of(store.keys().revision());
     }
 
-    private void judge(List<StoreHashRequest> known, StoreComparison now) {
-        List<StoreHashRequest> wrong = wrongIn(now);
-        Set<Long> differing = new TreeSet<>(now.getDifferingList());
-        boolean isComplete = answersOfVoters(now).size() == now.getVotersCount();
-        if (rightIn(now) != null) {
-            if (now.getRechecksAlarm()) {
+    private void evaluateHashes(List<StoreHashRequest> knownMismatches, StoreComparison updated) {
+        List<StoreHashRequest> mismatches = findMismatches(updated);
+        Set<Long> differing = new TreeSet<>(updated.getDifferingList());
+        boolean isComplete = reportsOfVoters(updated).size() == updated.getVotersCount();
+        if (majorityHash(updated) != null) {
+            if (updated.getRechecksAlarm()) {
                 clearAlarm();
             }
-            now.getHashesList().forEach(hash -> differing.remove(hash.getMember()));
-            wrong.forEach(hash -> differing.add(hash.getMember()));
-        } else if (isComplete && isDisputed(now)) {
+            updated.getHashesList().forEach(hash -> differing.remove(hash.getMember()));
+            mismatches.forEach(hash -> differing.add(hash.getMember()));
+        } else if (isComplete && hasConflictingHashes(updated)) {
             raiseAlarm();
         }
-        wrong.stream().filter(hash -> !known.contains(hash)).forEach(found::add);
+        mismatches.stream().filter(hash -> !knownMismatches.contains(hash)).forEach(newMismatches::add);
         store.comparisons()
-                .set(now.toBuilder()
+                .set(updated.toBuilder()
                         .clearDiffering()
                         .addAllDiffering(differing)
-                        .setRechecksAlarm(now.getRechecksAlarm() && !isComplete && rightIn(now) == null)
+                        .setRechecksAlarm(updated.getRechecksAlarm() && !isComplete && majorityHash(updated) == null)
                         .build());
     }
 
     /** Raises the CORRUPT alarm because no hash has a majority. Writes are rejected until an operator intervenes. */
     private void raiseAlarm() {
-        List<AlarmMember> alarms = new ArrayList<>(store.alarms().raised().alarms());
+        List<AlarmMember> alarms = new ArrayList<>(store.alarms().activeAlarms().alarms());
         if (!alarms.contains(NO_MAJORITY)) {
             alarms.add(NO_MAJORITY);
             store.alarms().set(alarms);
@@ -99,13 +99,13 @@ public final class ComparisonExecutor {
     }
 
     private void clearAlarm() {
-        List<AlarmMember> alarms = new ArrayList<>(store.alarms().raised().alarms());
+        List<AlarmMember> alarms = new ArrayList<>(store.alarms().activeAlarms().alarms());
         alarms.remove(NO_MAJORITY);
         store.alarms().set(alarms);
     }
 
     /** Returns whether voters have reported different hashes. Voters that cannot read their store are ignored. */
-    private static boolean isDisputed(StoreComparison comparison) {
+    private static boolean hasConflictingHashes(StoreComparison comparison) {
         return hashesOfVoters(comparison).stream()
                         .map(StoreHashRequest::getHash)
                         .distinct()
@@ -114,25 +114,25 @@ public final class ComparisonExecutor {
     }
 
     private static List<StoreHashRequest> hashesOfVoters(StoreComparison comparison) {
-        return answersOfVoters(comparison).stream()
-                .filter(answer -> !answer.getUnreadable())
+        return reportsOfVoters(comparison).stream()
+                .filter(report -> !report.getUnreadable())
                 .toList();
     }
 
-    private static List<StoreHashRequest> answersOfVoters(StoreComparison comparison) {
+    private static List<StoreHashRequest> reportsOfVoters(StoreComparison comparison) {
         return comparison.getHashesList().stream()
                 .filter(hash -> comparison.getVotersList().contains(hash.getMember()))
                 .toList();
     }
 
     /** Returns whether a majority of the voters have reported this hash in the same comparison. */
-    public static boolean confirms(StoreComparison comparison, StoreHashRequest hash) {
-        Long right = rightIn(comparison);
-        return right != null && right == hash.getHash() && comparison.getIndex() == hash.getIndex();
+    public static boolean isConfirmedByMajority(StoreComparison comparison, StoreHashRequest hash) {
+        Long majority = majorityHash(comparison);
+        return majority != null && majority == hash.getHash() && comparison.getIndex() == hash.getIndex();
     }
 
     /** Returns the hash that a majority of the voters have reported, or null if there is none so far. */
-    private static @Nullable Long rightIn(StoreComparison comparison) {
+    private static @Nullable Long majorityHash(StoreComparison comparison) {
         List<StoreHashRequest> hashes = hashesOfVoters(comparison);
         for (StoreHashRequest hash : hashes) {
             long equal = hashes.stream()
@@ -145,22 +145,22 @@ public final class ComparisonExecutor {
         return null;
     }
 
-    private static List<StoreHashRequest> wrongIn(StoreComparison comparison) {
-        Long right = rightIn(comparison);
-        return right == null
+    private static List<StoreHashRequest> findMismatches(StoreComparison comparison) {
+        Long majority = majorityHash(comparison);
+        return majority == null
                 ? List.of()
                 : comparison.getHashesList().stream()
-                        .filter(hash -> hash.getUnreadable() || hash.getHash() != right)
+                        .filter(hash -> hash.getUnreadable() || hash.getHash() != majority)
                         .toList();
     }
 
     /** Returns and clears the store hashes that were found to differ from the majority since the last call. */
-    public List<StoreHashRequest> takeFound() {
-        if (found.isEmpty()) {
+    public List<StoreHashRequest> takeMismatches() {
+        if (newMismatches.isEmpty()) {
             return List.of();
         }
-        List<StoreHashRequest> taken = List.copyOf(found);
-        found.clear();
+        List<StoreHashRequest> taken = List.copyOf(newMismatches);
+        newMismatches.clear();
         return taken;
     }
 }

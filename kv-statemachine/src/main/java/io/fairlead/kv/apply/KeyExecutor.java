@@ -24,7 +24,7 @@ import java.util.Optional;
 public final class KeyExecutor {
     private final StoreWriter store;
     private final MvccWriter keys;
-    private final WriteOps writing;
+    private final WriteOps writeOps;
     private final Runnable commit;
     private final ProtoWriter out = new ProtoWriter(4 << 10);
 
@@ -33,69 +33,69 @@ public final class KeyExecutor {
         this.store = store;
         this.commit = commit;
         keys = store.keys();
-        writing = new WriteOps(keys, store.leases(), store.limits());
+        writeOps = new WriteOps(keys, store.leases(), store.limits());
     }
 
     /** Sets a key. */
-    public KvResult put(PutRequest put, int maxAnswerBytes) {
-        Optional<KvError> wrong = KvRequests.validate(put);
-        if (wrong.isEmpty()) {
-            store.limits().begin(Exemption.NONE);
-            wrong = writing.check(put);
+    public KvResult put(PutRequest put, int maxResponseBytes) {
+        Optional<KvError> error = KvRequests.validate(put);
+        if (error.isEmpty()) {
+            store.limits().beginWrite(Exemption.NONE);
+            error = writeOps.check(put);
         }
-        if (wrong.isPresent()) {
-            return store.limits().refused(wrong.get());
+        if (error.isPresent()) {
+            return store.limits().rejectionResult(error.get());
         }
-        out.clear(maxAnswerBytes);
+        out.clear(maxResponseBytes);
         keys.beginWrite();
-        writing.put(put, out);
-        return answer(keys.endWrite());
+        writeOps.put(put, out);
+        return toResult(keys.endWrite());
     }
 
     /** Deletes the keys of a range. */
-    public KvResult deleteRange(DeleteRangeRequest delete, int maxAnswerBytes) {
-        Optional<KvError> wrong = KvRequests.validate(delete);
-        if (wrong.isPresent()) {
-            return KvResult.failed(wrong.get());
+    public KvResult deleteRange(DeleteRangeRequest delete, int maxResponseBytes) {
+        Optional<KvError> error = KvRequests.validate(delete);
+        if (error.isPresent()) {
+            return KvResult.failed(error.get());
         }
-        out.clear(maxAnswerBytes);
-        begin(!delete.getRangeEnd().isEmpty());
-        writing.delete(delete, out);
-        return answer(keys.endWrite());
+        out.clear(maxResponseBytes);
+        beginWrite(!delete.getRangeEnd().isEmpty());
+        writeOps.delete(delete, out);
+        return toResult(keys.endWrite());
     }
 
     /** Executes a transaction: evaluates its comparisons, then runs the success or the failure branch. */
-    public KvResult txn(TxnRequest txn, int maxAnswerBytes) {
-        return txn(txn, Exemption.NONE, maxAnswerBytes);
+    public KvResult txn(TxnRequest txn, int maxResponseBytes) {
+        return txn(txn, Exemption.NONE, maxResponseBytes);
     }
 
-    KvResult txn(TxnRequest txn, Exemption exemption, int maxAnswerBytes) {
-        Optional<KvError> wrong = KvRequests.validate(txn, Integer.MAX_VALUE);
-        if (wrong.isPresent()) {
-            return KvResult.failed(wrong.get());
+    KvResult txn(TxnRequest txn, Exemption exemption, int maxResponseBytes) {
+        Optional<KvError> error = KvRequests.validate(txn, Integer.MAX_VALUE);
+        if (error.isPresent()) {
+            return KvResult.failed(error.get());
         }
         keys.counters().add(StoreCounters.Kind.TXNS, 1);
-        if (Txns.readsPast(txn) && store.hasUncommitted()) {
+        if (Txns.readsPastRevision(txn) && store.hasUncommittedChanges()) {
             commit.run(); // Reads at past revisions see only committed data.
         }
-        out.clear(maxAnswerBytes);
-        begin(Txns.mayChangeMuch(txn));
-        store.limits().begin(exemption);
-        wrong = Txns.write(keys, writing, txn, out);
+        out.clear(maxResponseBytes);
+        beginWrite(Txns.mayBeLargeWrite(txn));
+        store.limits().beginWrite(exemption);
+        error = Txns.write(keys, writeOps, txn, out);
         long revision = keys.endWrite();
-        return wrong.isPresent() ? store.limits().refused(wrong.get()) : answer(revision);
+        return error.isPresent() ? store.limits().rejectionResult(error.get()) : toResult(revision);
     }
 
     /**
      * Begins a write. A large write reaches the database in several batches, so earlier commands are committed first:
      * otherwise a crash could leave them partly stored.
      */
-    private void begin(boolean mayChangeMuch) {
-        if (!mayChangeMuch) {
+    private void beginWrite(boolean mayBeLarge) {
+        if (!mayBeLarge) {
             keys.beginWrite();
             return;
         }
-        if (store.hasUncommitted()) {
+        if (store.hasUncommittedChanges()) {
             commit.run();
         }
         keys.beginLargeWrite();
@@ -114,7 +114,7 @@ public final class KeyExecutor {
         return KvResult.of(keys.revision());
     }
 
-    private KvResult answer(long revision) {
+    private KvResult toResult(long revision) {
         if (out.hasOverflowed()) {
             return KvResult.unanswered(revision);
         }

@@ -44,7 +44,7 @@ public final class LeaseExecutor {
     static final int PART_KEYS = 100;
 
     /** After deleting this many keys, an expiry command leaves its remaining leases to the next command. */
-    static final int ENOUGH_KEYS = 200;
+    static final int EXPIRY_KEY_BUDGET = 200;
 
     private static final int MAX_KEY_BYTES = 2 << 20;
     private static final int GRANTED_ID = 2;
@@ -90,18 +90,18 @@ public final class LeaseExecutor {
             return KvResult.failed(KvError.LEASE_EXISTS);
         }
         Limit limit = limits.limits().ofUser(user);
-        if (limit != null && limit.isOf(Kind.LEASES) && leases.ownedBy(user) >= limit.most(Kind.LEASES)) {
+        if (limit != null && limit.isOf(Kind.LEASES) && leases.countOwnedBy(user) >= limit.most(Kind.LEASES)) {
             return KvResult.failed(KvError.LIMIT_EXCEEDED, limit.exceeded(Kind.LEASES));
         }
-        Optional<KvResult> refusal = limits.limits().leaseRefusal();
-        if (refusal.isPresent() && limits.hasDefaults() && !isExempt) {
-            return refusal.get();
+        Optional<KvResult> rejection = limits.limits().leaseRefusal();
+        if (rejection.isPresent() && limits.enforcesDefaultLimits() && !isExempt) {
+            return rejection.get();
         }
         leases.grant(id, Math.max(1, seconds), user);
         keys.counters().add(StoreCounters.Kind.LEASES_GRANTED, 1);
         ProtoWriter out = new ProtoWriter(32);
-        out.int64(GRANTED_ID, id);
-        out.int64(GRANTED_TTL, Math.max(1, seconds));
+        out.writeInt64(GRANTED_ID, id);
+        out.writeInt64(GRANTED_TTL, Math.max(1, seconds));
         return KvResult.of(keys.revision(), out.toByteArray());
     }
 
@@ -115,20 +115,20 @@ public final class LeaseExecutor {
             if (leases.hasUncommittedKeys(id)) {
                 commit.run();
             }
-            LeaseTable.Keys attached = leases.keys(id, MAX_KEYS, MAX_KEY_BYTES);
-            if (attached.isAll()) {
+            LeaseTable.KeyPage attached = leases.keys(id, MAX_KEYS, MAX_KEY_BYTES);
+            if (attached.isLastPage()) {
                 keys.beginWrite();
             } else {
                 commit.run(); // A large write flushes partial batches, which must not contain earlier commands.
                 keys.beginLargeWrite();
             }
-            while (!attached.isAll() && !TreeExecutor.hasNodes(attached.keys())) {
-                delete(id, attached);
+            while (!attached.isLastPage() && !TreeExecutor.hasNodes(attached.keys())) {
+                deleteAttachedKeys(id, attached);
                 attached = leases.keys(id, MAX_KEYS, MAX_KEY_BYTES);
             }
-            delete(id, attached);
+            deleteAttachedKeys(id, attached);
             keys.endWrite();
-            isEmpty = attached.isAll();
+            isEmpty = attached.isLastPage();
         }
         leases.remove(id);
         keys.counters().add(StoreCounters.Kind.LEASES_ENDED, 1);
@@ -153,15 +153,15 @@ public final class LeaseExecutor {
         }
         int expired = 0;
         int deleted = 0;
-        for (int i = 0; i < request.getIDsCount() && deleted < ENOUGH_KEYS; i++) {
+        for (int i = 0; i < request.getIDsCount() && deleted < EXPIRY_KEY_BUDGET; i++) {
             Lease lease = leases.find(request.getIDs(i));
             if (lease != null) {
-                LeaseTable.Keys attached = expiring(lease);
+                LeaseTable.KeyPage attached = nextKeysToExpire(lease);
                 keys.beginWrite();
-                delete(lease.id(), attached);
+                deleteAttachedKeys(lease.id(), attached);
                 keys.endWrite();
                 deleted += attached.keys().size();
-                if (!attached.isAll()) {
+                if (!attached.isLastPage()) {
                     leases.put(lease.withCheckpoint(-1));
                     break;
                 }
@@ -172,26 +172,26 @@ public final class LeaseExecutor {
             expired++;
         }
         ProtoWriter out = new ProtoWriter(16);
-        out.int64(EXPIRED, expired);
+        out.writeInt64(EXPIRED, expired);
         return KvResult.of(keys.revision(), out.toByteArray());
     }
 
-    private LeaseTable.Keys expiring(Lease lease) {
+    private LeaseTable.KeyPage nextKeysToExpire(Lease lease) {
         if (!lease.isExpired()) {
-            LeaseTable.Keys all = leases.keys(lease.id(), MAX_EXPIRING_KEYS, MAX_KEY_BYTES);
-            if (all.isAll()) {
+            LeaseTable.KeyPage all = leases.keys(lease.id(), MAX_EXPIRING_KEYS, MAX_KEY_BYTES);
+            if (all.isLastPage()) {
                 return all;
             }
         }
         return leases.keys(lease.id(), PART_KEYS, MAX_KEY_BYTES);
     }
 
-    private void delete(long lease, LeaseTable.Keys attached) {
-        keys.deleteLive(attached.keys());
+    private void deleteAttachedKeys(long lease, LeaseTable.KeyPage attached) {
+        keys.deleteExistingKeys(attached.keys());
         keys.counters().add(StoreCounters.Kind.DELETES, attached.keys().size());
-        tree.deleted(attached.keys());
-        if (!attached.isAll()) {
-            leases.deletedUpTo(lease, attached.keys().get(attached.keys().size() - 1));
+        tree.onLeaseKeysDeleted(attached.keys());
+        if (!attached.isLastPage()) {
+            leases.markDeletedUpTo(lease, attached.keys().get(attached.keys().size() - 1));
         }
     }
 
@@ -208,8 +208,8 @@ public final class LeaseExecutor {
             Lease lease = leases.find(checkpoint.getID());
             if (lease != null && !lease.isExpired()) {
                 long granted = lease.grantedSeconds();
-                long left = Math.min(granted, Math.max(0, checkpoint.getRemainingTTL()));
-                leases.put(lease.withCheckpoint(left));
+                long remainingSeconds = Math.min(granted, Math.max(0, checkpoint.getRemainingTTL()));
+                leases.put(lease.withCheckpoint(remainingSeconds));
             }
         }
         return KvResult.of(keys.revision());

@@ -35,7 +35,7 @@ public final class StoreWriter {
     private final AuthTable auth;
     private final FeatureLevelTable featureLevel;
     private final LimitTable limits;
-    private final RevisionTimes times;
+    private final RevisionTimes revisionTimes;
     private long appliedIndex;
     private long appliedTerm;
 
@@ -50,16 +50,16 @@ public final class StoreWriter {
         members = new MemberTable(db, batch);
         comparisons = new ComparisonTable(db, batch);
         auth = new AuthTable(db, batch);
-        times = new RevisionTimes(db, batch);
+        revisionTimes = new RevisionTimes(db, batch);
         StoreState state = StoreState.read(db);
         appliedIndex = state.appliedIndex();
         appliedTerm = state.appliedTerm();
         keys = new MvccWriter(db, options, state, batch, leases, limits, tables());
         try {
-            keys.takeBackUnfinished();
+            keys.rollBackUnfinishedWrite();
             limits.load(keys, leases::countCommitted);
         } catch (RuntimeException e) {
-            keys.committed().release();
+            keys.committedView().release();
             throw e;
         }
     }
@@ -101,8 +101,8 @@ public final class StoreWriter {
     }
 
     /** Returns the table of the creation times of revisions. */
-    public RevisionTimes times() {
-        return times;
+    public RevisionTimes revisionTimes() {
+        return revisionTimes;
     }
 
     /** Returns the index of the last applied log entry, whose changes may not be committed to the database yet. */
@@ -111,7 +111,7 @@ public final class StoreWriter {
     }
 
     /** Records the index and term of the last applied log entry. */
-    public void applied(long index, long term) {
+    public void markApplied(long index, long term) {
         appliedIndex = index;
         appliedTerm = term;
     }
@@ -121,13 +121,13 @@ public final class StoreWriter {
         return batch.sizeBytes();
     }
 
-    public boolean hasUncommitted() {
-        return batch.count() > 0 || keys.hasUncommitted();
+    public boolean hasUncommittedChanges() {
+        return batch.count() > 0 || keys.hasUncommittedChanges();
     }
 
     /** Returns the read view of the last commit. */
-    public View committed() {
-        return keys.committed();
+    public View committedView() {
+        return keys.committedView();
     }
 
     /**
@@ -135,15 +135,15 @@ public final class StoreWriter {
      * readers.
      */
     public View commit() {
-        keys.write();
-        limits.write();
-        StoreState state =
-                new StoreState(appliedIndex, appliedTerm, keys.revision(), keys.compactedRevision(), keys.skipped());
+        keys.writePendingToBatch();
+        limits.writeUsage();
+        StoreState state = new StoreState(
+                appliedIndex, appliedTerm, keys.revision(), keys.compactedRevision(), keys.skippedRevisions());
         state.writeTo(batch);
         db.write(batch);
         batch.clear();
-        leases.committed();
-        return keys.freeze(state, tables());
+        leases.onCommitted();
+        return keys.finishCommit(state, tables());
     }
 
     /** Returns and clears the key changes that were committed since the last call. */
@@ -158,6 +158,7 @@ public final class StoreWriter {
 
     /** Returns the in-memory tables for the next view. Leases are not included, because views read them from disk. */
     private List<Object> tables() {
-        return List.of(alarms.raised(), members.named(), comparisons.newest(), featureLevel.current());
+        return List.of(
+                alarms.activeAlarms(), members.namedMembers(), comparisons.latestComparison(), featureLevel.current());
     }
 }

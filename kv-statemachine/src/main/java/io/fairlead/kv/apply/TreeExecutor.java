@@ -34,21 +34,21 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the applier thread only.
  */
 public final class TreeExecutor {
-    private static final int ENOUGH_BYTES = 8 << 20;
+    private static final int COMMAND_BYTE_BUDGET = 8 << 20;
 
     private final StoreWriter store;
     private final MvccWriter keys;
     private final LimitTable limits;
     private final LeaseTable leases;
     private final StoredVersion found = new StoredVersion();
-    private final TreeEdit.Stored stored;
+    private final TreeEdit.StoreReader stored;
 
     public TreeExecutor(StoreWriter store) {
         this.store = store;
         keys = store.keys();
         limits = store.limits();
         leases = store.leases();
-        stored = new TreeEdit.Stored() {
+        stored = new TreeEdit.StoreReader() {
             @Override
             public byte @Nullable [] get(String key) {
                 return TreeExecutor.this.get(key);
@@ -61,7 +61,7 @@ public final class TreeExecutor {
 
             @Override
             public long restoredRevision() {
-                return RestoredRevisions.versionFloor(keys.skipped().last(), featureLevel());
+                return RestoredRevisions.versionFloor(keys.skippedRevisions().last(), featureLevel());
             }
         };
     }
@@ -75,15 +75,15 @@ public final class TreeExecutor {
     public KvResult execute(TreeRequest request, String user, boolean isAwaited) {
         String writer = store.featureLevel().supports(Feature.RESOURCE_GRANTS) ? user : "";
         TreeResponse.Builder response = TreeResponse.newBuilder();
-        int refusal = refusal(request);
+        int rejection = checkSession(request);
         long bytes = 0;
         List<ExceededLimit> exceededLimits = new ArrayList<>();
-        for (int i = 0; i < request.getWritesCount() && bytes < ENOUGH_BYTES; i++) {
-            TreeWriteResult.Builder result = TreeWriteResult.newBuilder().setError(refusal);
-            if (refusal == 0) {
+        for (int i = 0; i < request.getWritesCount() && bytes < COMMAND_BYTE_BUDGET; i++) {
+            TreeWriteResult.Builder result = TreeWriteResult.newBuilder().setError(rejection);
+            if (rejection == 0) {
                 keys.advanceTo(request.getWrites(i).getAfterZxid());
                 TreeEdit edit = new TreeEdit(stored, keys.revision() + 1, request, writer, isAwaited);
-                make(request.getWrites(i), edit, result, exceededLimits);
+                applyWrite(request.getWrites(i), edit, result, exceededLimits);
                 bytes += edit.bytes();
             }
             if (isAwaited) {
@@ -93,7 +93,7 @@ public final class TreeExecutor {
         return KvResult.of(keys.revision(), response.build().toByteArray()).withExceededLimits(exceededLimits);
     }
 
-    private void make(
+    private void applyWrite(
             TreeWrite write, TreeEdit edit, TreeWriteResult.Builder result, List<ExceededLimit> exceededLimits) {
         try {
             write.getOpsList().forEach(op -> result.addOps(edit.apply(op)));
@@ -101,14 +101,14 @@ public final class TreeExecutor {
             result.setError(e.reason().code());
             return;
         }
-        KvResult refusal = checkLimits(edit);
-        if (refusal != null) {
-            exceededLimits.addAll(refusal.exceededLimits());
+        KvResult rejection = checkLimits(edit);
+        if (rejection != null) {
+            exceededLimits.addAll(rejection.exceededLimits());
             result.setError(Reason.QUOTA_EXCEEDED.code());
             return;
         }
         keys.beginWrite();
-        store(edit);
+        writeEdit(edit);
         keys.endWrite();
     }
 
@@ -116,12 +116,12 @@ public final class TreeExecutor {
      * Returns the ZooKeeper error code if the session has expired or moved, otherwise 0. Writes from a client's old
      * connection must not be applied after those from its new one.
      */
-    private int refusal(TreeRequest request) {
+    private int checkSession(TreeRequest request) {
         long session = request.getSession();
         if (session == 0) {
             return 0;
         }
-        if (!keys.get(TreePaths.session(session).getBytes(UTF_8), 0, false, found) || found.lease() != session) {
+        if (!keys.get(TreePaths.sessionKey(session).getBytes(UTF_8), 0, false, found) || found.lease() != session) {
             return Reason.SESSION_EXPIRED.code();
         }
         return found.modRevision() == request.getAttachment() ? 0 : Reason.SESSION_MOVED.code();
@@ -129,13 +129,13 @@ public final class TreeExecutor {
 
     /** Returns the error for an edit that exceeds a limit, or null. */
     private @Nullable KvResult checkLimits(TreeEdit edit) {
-        limits.begin(edit.grows() ? Exemption.NONE : Exemption.ALL);
+        limits.beginWrite(edit.growsStore() ? Exemption.NONE : Exemption.ALL);
         for (var change : edit.changes().entrySet()) {
             if (change.getValue().orElse(null) instanceof Znode node) {
                 Optional<KvError> error =
-                        limits.refusal(keys, ByteString.copyFromUtf8(change.getKey()), node.toByteString());
+                        limits.checkPut(keys, ByteString.copyFromUtf8(change.getKey()), node.toByteString());
                 if (error.isPresent()) {
-                    return limits.refused(error.get());
+                    return limits.rejectionResult(error.get());
                 }
             }
         }
@@ -143,15 +143,15 @@ public final class TreeExecutor {
     }
 
     /** Updates the parents of the ephemeral nodes that the current write has deleted with their lease. */
-    void deleted(List<byte[]> gone) {
+    void onLeaseKeysDeleted(List<byte[]> deletedKeys) {
         TreeEdit edit = new TreeEdit(stored, keys.revision(), TreeRequest.getDefaultInstance(), false);
-        for (byte[] key : gone) {
+        for (byte[] key : deletedKeys) {
             String path = TreePaths.pathOf(key);
             if (path != null) {
-                edit.uncount(path);
+                edit.decrementParentChildCount(path);
             }
         }
-        store(edit);
+        writeEdit(edit);
     }
 
     /** Returns whether any of the keys stores a ZooKeeper node. */
@@ -159,7 +159,7 @@ public final class TreeExecutor {
         return keys.stream().anyMatch(key -> TreePaths.pathOf(key) != null);
     }
 
-    private void store(TreeEdit edit) {
+    private void writeEdit(TreeEdit edit) {
         edit.changes().forEach((name, value) -> {
             byte[] key = name.getBytes(UTF_8);
             if (value.isEmpty()) {

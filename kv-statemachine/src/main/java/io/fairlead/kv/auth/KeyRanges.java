@@ -47,12 +47,12 @@ final class KeyRanges {
     }
 
     /** Returns whether this union contains every possible key of {@code range}. */
-    boolean cover(KeyRange range) {
-        KeyRange around = around(range.from());
-        if (around == null) {
+    boolean covers(KeyRange range) {
+        KeyRange containing = rangeContaining(range.from());
+        if (containing == null) {
             return false;
         }
-        byte[] end = around.to();
+        byte[] end = containing.to();
         return end == null || (range.to() != null && Arrays.compareUnsigned(range.to(), end) <= 0);
     }
 
@@ -60,26 +60,26 @@ final class KeyRanges {
      * Returns whether this union contains every key of a lease. It needs about one lookup per range, however many keys
      * the lease has.
      */
-    boolean coverKeysOf(long lease, AttachedKeys attached) {
+    boolean coversKeysOf(long lease, AttachedKeys attached) {
         byte[] from = {};
         while (true) {
             byte[] key = attached.first(lease, from);
             if (key == null) {
                 return true;
             }
-            KeyRange around = around(key);
-            if (around == null) {
+            KeyRange containing = rangeContaining(key);
+            if (containing == null) {
                 return false;
             }
-            if (around.to() == null) {
+            if (containing.to() == null) {
                 return true;
             }
-            from = around.to();
+            from = containing.to();
         }
     }
 
     /** Returns the intersection of this union with {@code range}, in key order. */
-    List<KeyRange> within(KeyRange range) {
+    List<KeyRange> intersect(KeyRange range) {
         List<KeyRange> parts = new ArrayList<>();
         for (int i = Math.max(0, countStartingUpTo(range.from()) - 1); i < ranges.size(); i++) {
             KeyRange own = ranges.get(i);
@@ -97,7 +97,7 @@ final class KeyRanges {
     }
 
     /** Returns whether this union overlaps {@code range}. */
-    boolean meet(KeyRange range) {
+    boolean overlaps(KeyRange range) {
         int next = countStartingUpTo(range.from());
         return !range.isEmpty()
                 && ((next > 0 && ranges.get(next - 1).meets(range))
@@ -105,7 +105,7 @@ final class KeyRanges {
     }
 
     /** Returns the range that contains {@code key}, or null if there is none. */
-    private @Nullable KeyRange around(byte[] key) {
+    private @Nullable KeyRange rangeContaining(byte[] key) {
         int count = countStartingUpTo(key);
         KeyRange last = count == 0 ? null : ranges.get(count - 1);
         return last != null && last.contains(key) ? last : null;

@@ -137,8 +137,8 @@ public interface Need {
                     return false;
                 }
             }
-            return areMet(request.getSuccessList(), rights, attached)
-                    && areMet(request.getFailureList(), rights, attached);
+            return isBranchPermitted(request.getSuccessList(), rights, attached)
+                    && isBranchPermitted(request.getFailureList(), rights, attached);
         });
     }
 
@@ -162,7 +162,7 @@ public interface Need {
         });
     }
 
-    private static boolean areMet(List<RequestOp> branch, Rights rights, AttachedKeys attached) {
+    private static boolean isBranchPermitted(List<RequestOp> branch, Rights rights, AttachedKeys attached) {
         for (RequestOp op : branch) {
             Need need = switch (op.getRequestCase()) {
                 case REQUEST_RANGE -> of(op.getRequestRange());

@@ -84,12 +84,12 @@ public final class Rights {
 
     /** Returns whether the user may read every possible key in the range. */
     public boolean mayRead(KeyRange range) {
-        return isRoot || readable.cover(range);
+        return isRoot || readable.covers(range);
     }
 
     /** Returns whether the user may write every possible key in the range. */
     public boolean mayWrite(KeyRange range) {
-        return isRoot || writable.cover(range);
+        return isRoot || writable.covers(range);
     }
 
     /** Returns whether the caller has no credentials, and these are the permissions of its protocol's anonymous role. */
@@ -104,31 +104,31 @@ public final class Rights {
 
     /** Returns whether the user may read at least one possible key in the range. */
     public boolean mayReadAny(KeyRange range) {
-        return isRoot || readable.meet(range);
+        return isRoot || readable.overlaps(range);
     }
 
     /** Returns whether the user may write at least one possible key in the range. */
     public boolean mayWriteAny(KeyRange range) {
-        return isRoot || writable.meet(range);
+        return isRoot || writable.overlaps(range);
     }
 
     /** Returns the parts of a range that the user may read, in key order. */
     public List<KeyRange> readable(KeyRange range) {
-        return isRoot ? List.of(range) : readable.within(range);
+        return isRoot ? List.of(range) : readable.intersect(range);
     }
 
     /** Returns the parts of a range that the user may write, in key order. */
     public List<KeyRange> writable(KeyRange range) {
-        return isRoot ? List.of(range) : writable.within(range);
+        return isRoot ? List.of(range) : writable.intersect(range);
     }
 
     /** Returns whether the user may read all keys of a lease. */
     boolean mayReadKeysOf(long lease, AttachedKeys attached) {
-        return isRoot || readable.coverKeysOf(lease, attached);
+        return isRoot || readable.coversKeysOf(lease, attached);
     }
 
     /** Returns whether the user may write all keys of a lease. */
     boolean mayWriteKeysOf(long lease, AttachedKeys attached) {
-        return isRoot || writable.coverKeysOf(lease, attached);
+        return isRoot || writable.coversKeysOf(lease, attached);
     }
 }

@@ -45,19 +45,19 @@ public final class EtcdBuckets {
                         state -> auth[0] = state,
                         user -> users.add(user.getName().toByteArray(), user.toByteArray()));
         return List.of(
-                alarms(view.table(RaisedAlarms.class)),
-                auth(auth[0]),
+                alarmBucket(view.table(RaisedAlarms.class)),
+                authBucket(auth[0]),
                 roles,
                 users,
                 new SmallBucket("cluster"),
                 new KeyBucket(view),
                 new LeaseBucket(view),
-                members(members),
+                membersBucket(members),
                 new SmallBucket("members_removed"),
-                meta(view, members));
+                metaBucket(view, members));
     }
 
-    private static Bucket alarms(RaisedAlarms raised) {
+    private static Bucket alarmBucket(RaisedAlarms raised) {
         SmallBucket bucket = new SmallBucket("alarm");
         for (AlarmMember alarm : raised.alarms()) {
             bucket.add(alarm.toByteArray(), NOTHING);
@@ -65,13 +65,13 @@ public final class EtcdBuckets {
         return bucket;
     }
 
-    private static Bucket auth(AuthState state) {
+    private static Bucket authBucket(AuthState state) {
         return new SmallBucket("auth")
                 .add("authEnabled", new byte[] {(byte) (state.getEnabled() ? 1 : 0)})
-                .add("authRevision", number(state.getRevision()));
+                .add("authRevision", encodeLong(state.getRevision()));
     }
 
-    private static Bucket members(List<Member> members) {
+    private static Bucket membersBucket(List<Member> members) {
         SmallBucket bucket = new SmallBucket("members");
         for (Member member : members) {
             bucket.add(Long.toHexString(member.getID()), MemberJson.of(member).getBytes(UTF_8));
@@ -79,16 +79,16 @@ public final class EtcdBuckets {
         return bucket;
     }
 
-    private static Bucket meta(View view, List<Member> members) {
+    private static Bucket metaBucket(View view, List<Member> members) {
         StoreState state = view.state();
         SmallBucket bucket = new SmallBucket("meta")
                 .add("confState", MemberJson.confState(members).getBytes(US_ASCII))
-                .add("consistent_index", number(state.appliedIndex()))
+                .add("consistent_index", encodeLong(state.appliedIndex()))
                 .add(
                         FEATURE_LEVEL,
-                        number(view.table(FeatureLevelTable.Level.class).number()))
+                        encodeLong(view.table(FeatureLevelTable.Level.class).number()))
                 .add("storageVersion", STORAGE_VERSION.getBytes(US_ASCII))
-                .add("term", number(state.appliedTerm()));
+                .add("term", encodeLong(state.appliedTerm()));
         if (state.compactedRevision() >= 0) {
             byte[] compacted = ByteBuffer.allocate(17)
                     .putLong(state.compactedRevision())
@@ -100,7 +100,7 @@ public final class EtcdBuckets {
         return bucket;
     }
 
-    private static byte[] number(long value) {
+    private static byte[] encodeLong(long value) {
         return ByteBuffer.allocate(8).putLong(value).array();
     }
 }

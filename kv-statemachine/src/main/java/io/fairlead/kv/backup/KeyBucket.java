@@ -1,16 +1,16 @@
 package io.fairlead.kv.backup;
 
 import io.fairlead.kv.bolt.BoltWriter;
-import io.fairlead.kv.mvcc.KeptChanges;
+import io.fairlead.kv.mvcc.RetainedChangeReader;
 import io.fairlead.kv.mvcc.View;
 import java.io.IOException;
 
 /** The {@code key} bucket of etcd's database: all versions of all keys, ordered by revision. */
 final class KeyBucket implements Bucket {
-    private final KeptChanges changes;
+    private final RetainedChangeReader changes;
 
     KeyBucket(View view) {
-        changes = new KeptChanges(view);
+        changes = new RetainedChangeReader(view);
     }
 
     @Override

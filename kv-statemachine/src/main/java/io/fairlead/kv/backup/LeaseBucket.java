@@ -34,21 +34,21 @@ final class LeaseBucket implements Bucket {
     @Override
     public boolean writeTo(BoltWriter out, int maxBytes) throws IOException {
         int maxCount = Math.max(1, maxBytes / USUAL_BYTES);
-        List<Lease> some = new ArrayList<>();
+        List<Lease> batch = new ArrayList<>();
         leases.scan(next, lease -> {
             if (hasWrapped && lease.id() >= 0) {
                 return false;
             }
-            some.add(lease);
-            return some.size() < maxCount;
+            batch.add(lease);
+            return batch.size() < maxCount;
         });
-        for (Lease lease : some) {
-            byte[] value = value(lease);
+        for (Lease lease : batch) {
+            byte[] value = encodeLease(lease);
             out.put(ByteBuffer.allocate(8).putLong(lease.id()).array(), value, value.length);
         }
-        long last = some.size() < maxCount
+        long last = batch.size() < maxCount
                 ? Long.MAX_VALUE
-                : some.get(some.size() - 1).id();
+                : batch.get(batch.size() - 1).id();
         if (last < Long.MAX_VALUE && !(hasWrapped && last == -1)) {
             next = last + 1;
             return true;
@@ -63,13 +63,13 @@ final class LeaseBucket implements Bucket {
      * Encodes a {@code leasepb.Lease}. An expired lease whose keys are still being deleted gets a remaining TTL of 1
      * second.
      */
-    private static byte[] value(Lease lease) {
+    private static byte[] encodeLease(Lease lease) {
         ProtoWriter out = new ProtoWriter(USUAL_BYTES);
-        out.int64(1, lease.id());
-        out.int64(2, lease.grantedSeconds());
-        out.int64(3, lease.isExpired() ? 1 : lease.checkpointSeconds());
+        out.writeInt64(1, lease.id());
+        out.writeInt64(2, lease.grantedSeconds());
+        out.writeInt64(3, lease.isExpired() ? 1 : lease.checkpointSeconds());
         if (!lease.owner().isEmpty()) {
-            out.bytes(EtcdBuckets.LEASE_OWNER_FIELD, lease.owner().getBytes(StandardCharsets.UTF_8));
+            out.writeBytes(EtcdBuckets.LEASE_OWNER_FIELD, lease.owner().getBytes(StandardCharsets.UTF_8));
         }
         return out.toByteArray();
     }

@@ -10,38 +10,38 @@ final class MemberJson {
 
     static String of(Member member) {
         StringBuilder json = new StringBuilder("{\"id\":").append(Long.toUnsignedString(member.getID()));
-        json.append(",\"peerURLs\":").append(texts(member.getPeerURLsList()));
+        json.append(",\"peerURLs\":").append(toJsonArray(member.getPeerURLsList()));
         if (member.getIsLearner()) {
             json.append(",\"isLearner\":true");
         }
         if (!member.getName().isEmpty()) {
-            json.append(",\"name\":").append(text(member.getName()));
+            json.append(",\"name\":").append(toJsonString(member.getName()));
         }
         if (member.getClientURLsCount() > 0) {
-            json.append(",\"clientURLs\":").append(texts(member.getClientURLsList()));
+            json.append(",\"clientURLs\":").append(toJsonArray(member.getClientURLsList()));
         }
         return json.append('}').toString();
     }
 
     /** Returns the voters and learners as the JSON of etcd's {@code raftpb.ConfState}. */
     static String confState(List<Member> members) {
-        String learners = ids(members, true);
-        return "{\"voters\":[" + ids(members, false) + "]"
+        String learners = joinIds(members, true);
+        return "{\"voters\":[" + joinIds(members, false) + "]"
                 + (learners.isEmpty() ? "" : ",\"learners\":[" + learners + "]") + ",\"auto_leave\":false}";
     }
 
-    private static String ids(List<Member> members, boolean isLearner) {
+    private static String joinIds(List<Member> members, boolean isLearner) {
         return members.stream()
                 .filter(member -> member.getIsLearner() == isLearner)
                 .map(member -> Long.toUnsignedString(member.getID()))
                 .collect(Collectors.joining(","));
     }
 
-    private static String texts(List<String> texts) {
-        return texts.stream().map(MemberJson::text).collect(Collectors.joining(",", "[", "]"));
+    private static String toJsonArray(List<String> texts) {
+        return texts.stream().map(MemberJson::toJsonString).collect(Collectors.joining(",", "[", "]"));
     }
 
-    private static String text(String text) {
+    private static String toJsonString(String text) {
         StringBuilder json = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -19,11 +19,11 @@ import java.util.List;
  *
  * <p><b>Threads:</b> one at a time. <b>Memory:</b> one page per tree level, plus the largest value.
  *
- * <p><b>Failure:</b> throws {@link DamagedFileException} on an invalid structure. Only the pages that are read are
+ * <p><b>Failure:</b> throws {@link CorruptFileException} on an invalid structure. Only the pages that are read are
  * validated, and only {@link #checkDigest} detects corrupt values.
  */
 public final class BoltFile implements Closeable {
-    private static final int META_BYTES = Format.HEADER_BYTES + Meta.BYTES;
+    private static final int META_BYTES = BoltFormat.HEADER_BYTES + MetaPage.BYTES;
 
     /** The smallest page size to try when the first meta page is corrupt. */
     private static final int MIN_PAGE_BYTES = 512;
@@ -33,16 +33,16 @@ public final class BoltFile implements Closeable {
 
     private final Path path;
     private final FileChannel channel;
-    private final Meta meta;
+    private final MetaPage meta;
 
     private BoltFile(Path path, FileChannel channel) throws IOException {
         this.path = path;
         this.channel = channel;
         meta = findMeta();
-        long there = channel.size() / meta.pageBytes();
-        if (meta.pages() < 0 || meta.pages() > there) {
-            throw damaged("it is truncated: it has " + channel.size() + " bytes, " + there + " pages, but should have "
-                    + Long.toUnsignedString(meta.pages()));
+        long pagesInFile = channel.size() / meta.pageBytes();
+        if (meta.pages() < 0 || meta.pages() > pagesInFile) {
+            throw corruptionError("it is truncated: it has " + channel.size() + " bytes, " + pagesInFile
+                    + " pages, but should have " + Long.toUnsignedString(meta.pages()));
         }
     }
 
@@ -60,23 +60,23 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    private Meta findMeta() throws IOException {
+    private MetaPage findMeta() throws IOException {
         byte[] first = readMeta(0);
-        String problem = Meta.problem(first);
+        String problem = MetaPage.validate(first);
         if (problem.isEmpty()) {
-            Meta meta = Meta.read(first);
+            MetaPage meta = MetaPage.read(first);
             byte[] second = readMeta(meta.pageBytes());
             boolean isNewer =
-                    Meta.problem(second).isEmpty() && Meta.read(second).transaction() > meta.transaction();
-            return isNewer ? Meta.read(second) : meta;
+                    MetaPage.validate(second).isEmpty() && MetaPage.read(second).transaction() > meta.transaction();
+            return isNewer ? MetaPage.read(second) : meta;
         }
         for (int pageBytes = MIN_PAGE_BYTES; pageBytes <= MAX_PAGE_BYTES; pageBytes *= 2) {
             byte[] second = readMeta(pageBytes);
-            if (Meta.problem(second).isEmpty() && Meta.read(second).pageBytes() == pageBytes) {
-                return Meta.read(second);
+            if (MetaPage.validate(second).isEmpty() && MetaPage.read(second).pageBytes() == pageBytes) {
+                return MetaPage.read(second);
             }
         }
-        throw damaged("its first meta page is invalid (" + problem + "), and so is the second");
+        throw corruptionError("its first meta page is invalid (" + problem + "), and so is the second");
     }
 
     /** Reads a meta page. Bytes past the end of the file are returned as zeros. */
@@ -89,14 +89,14 @@ public final class BoltFile implements Closeable {
         ByteBuffer target = ByteBuffer.wrap(bytes, 0, length);
         while (target.hasRemaining()) {
             if (channel.read(target, offset + target.position()) < 0) {
-                throw damaged("it was truncated while it was being read");
+                throw corruptionError("it was truncated while it was being read");
             }
         }
         return bytes;
     }
 
-    private DamagedFileException damaged(String problem) {
-        return new DamagedFileException(path, problem);
+    private CorruptFileException corruptionError(String problem) {
+        return new CorruptFileException(path, problem);
     }
 
     /** Returns the size of the database's pages, excluding trailing data such as a checksum. */
@@ -107,7 +107,7 @@ public final class BoltFile implements Closeable {
     /** Returns the names of all buckets, in sorted order. */
     public List<String> buckets() throws IOException {
         List<String> names = new ArrayList<>();
-        walk(page(meta.root()), (leaf, element, key) -> {
+        walk(readPage(meta.root()), (leaf, element, key) -> {
             names.add(new String(key, StandardCharsets.UTF_8));
             return true;
         });
@@ -117,16 +117,16 @@ public final class BoltFile implements Closeable {
     /** Visits the records of a bucket in key order. Does nothing if the bucket does not exist. */
     public void read(String bucket, Visitor visitor) throws IOException {
         byte[] name = bucket.getBytes(StandardCharsets.UTF_8);
-        walk(page(meta.root()), (leaf, element, key) -> {
+        walk(readPage(meta.root()), (leaf, element, key) -> {
             if (!Arrays.equals(key, name)) {
                 return true;
             }
             if (!leaf.isBucket(element)) {
-                throw leaf.damaged("has a record where the bucket " + bucket + " should be");
+                throw leaf.corruptionError("has a record where the bucket " + bucket + " should be");
             }
-            walk(root(bucket, leaf.value(element)), (records, record, recordKey) -> {
+            walk(readRootPage(bucket, leaf.value(element)), (records, record, recordKey) -> {
                 if (records.isBucket(record)) {
-                    throw records.damaged("has a bucket inside the bucket " + bucket);
+                    throw records.corruptionError("has a bucket inside the bucket " + bucket);
                 }
                 return visitor.visit(recordKey, records.value(record));
             });
@@ -140,22 +140,22 @@ public final class BoltFile implements Closeable {
         boolean visit(byte[] key, byte[] value) throws IOException;
     }
 
-    private void walk(StoredPage root, TreeWalk.Visitor visitor) throws IOException {
-        new TreeWalk(this::page, visitor).run(root);
+    private void walk(StoredPage root, TreeWalker.Visitor visitor) throws IOException {
+        new TreeWalker(this::readPage, visitor).run(root);
     }
 
     /** Returns the root page of a bucket. A small bucket has this page inline, after its header. */
-    private StoredPage root(String bucket, byte[] value) throws IOException {
-        if (value.length < Format.BUCKET_BYTES) {
-            throw damaged("the header of bucket " + bucket + " has only " + value.length + " bytes");
+    private StoredPage readRootPage(String bucket, byte[] value) throws IOException {
+        if (value.length < BoltFormat.BUCKET_BYTES) {
+            throw corruptionError("the header of bucket " + bucket + " has only " + value.length + " bytes");
         }
-        long root = Format.getLong(value, 0);
+        long root = BoltFormat.getLong(value, 0);
         if (root != 0) {
-            return page(root);
+            return readPage(root);
         }
-        byte[] page = Arrays.copyOfRange(value, Format.BUCKET_BYTES, value.length);
-        if (page.length < Format.HEADER_BYTES) {
-            throw damaged("the bucket " + bucket + " has an inline page of only " + page.length + " bytes");
+        byte[] page = Arrays.copyOfRange(value, BoltFormat.BUCKET_BYTES, value.length);
+        if (page.length < BoltFormat.HEADER_BYTES) {
+            throw corruptionError("the bucket " + bucket + " has an inline page of only " + page.length + " bytes");
         }
         return new StoredPage(
                 new StoredPage.Source() {
@@ -165,8 +165,8 @@ public final class BoltFile implements Closeable {
                     }
 
                     @Override
-                    public DamagedFileException damaged(String problem) {
-                        return BoltFile.this.damaged(problem);
+                    public CorruptFileException corruptionError(String problem) {
+                        return BoltFile.this.corruptionError(problem);
                     }
                 },
                 "the page in the bucket " + bucket,
@@ -186,11 +186,11 @@ public final class BoltFile implements Closeable {
             return false;
         }
         for (long offset = 0; offset < length; offset += CHUNK_BYTES) {
-            int now = (int) Math.min(CHUNK_BYTES, length - offset);
-            sha256.update(read(offset, now, now));
+            int chunkLength = (int) Math.min(CHUNK_BYTES, length - offset);
+            sha256.update(read(offset, chunkLength, chunkLength));
         }
         if (!Arrays.equals(sha256.digest(), read(length, sha256.getDigestLength(), sha256.getDigestLength()))) {
-            throw damaged("its SHA-256 checksum does not match its contents");
+            throw corruptionError("its SHA-256 checksum does not match its contents");
         }
         return true;
     }
@@ -203,24 +203,25 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    private StoredPage page(long id) throws IOException {
+    private StoredPage readPage(long id) throws IOException {
         if (id < 2 || id >= meta.pages()) {
-            throw damaged(
+            throw corruptionError(
                     "it refers to invalid page " + Long.toUnsignedString(id) + "; the page count is " + meta.pages());
         }
         long begin = id * meta.pageBytes();
         byte[] first = read(begin, meta.pageBytes(), meta.pageBytes());
-        if (Format.getLong(first, 0) != id) {
-            throw damaged("page " + id + " has the header of page " + Long.toUnsignedString(Format.getLong(first, 0)));
+        if (BoltFormat.getLong(first, 0) != id) {
+            throw corruptionError(
+                    "page " + id + " has the header of page " + Long.toUnsignedString(BoltFormat.getLong(first, 0)));
         }
-        long more = Integer.toUnsignedLong(Format.getInt(first, 12));
-        if (more >= meta.pages() - id) {
-            throw damaged(
-                    "page " + id + " has " + more + " overflow pages, but the page count is only " + meta.pages());
+        long overflowPages = Integer.toUnsignedLong(BoltFormat.getInt(first, 12));
+        if (overflowPages >= meta.pages() - id) {
+            throw corruptionError("page " + id + " has " + overflowPages
+                    + " overflow pages, but the page count is only " + meta.pages());
         }
-        long bytes = (more + 1) * meta.pageBytes();
+        long bytes = (overflowPages + 1) * meta.pageBytes();
         int headBytes = (int) Math.min(bytes, StoredPage.MAX_HEAD_BYTES);
-        byte[] head = more == 0 ? first : read(begin, headBytes, headBytes);
+        byte[] head = overflowPages == 0 ? first : read(begin, headBytes, headBytes);
         return new StoredPage(
                 new StoredPage.Source() {
                     @Override
@@ -231,8 +232,8 @@ public final class BoltFile implements Closeable {
                     }
 
                     @Override
-                    public DamagedFileException damaged(String problem) {
-                        return BoltFile.this.damaged(problem);
+                    public CorruptFileException corruptionError(String problem) {
+                        return BoltFile.this.corruptionError(problem);
                     }
                 },
                 "page " + id,

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class BoltWriter {
     private final PageWriter out;
     private final Layout layout;
-    private final Tree root;
+    private final TreeWriter root;
     private byte[] bucketName = {};
-    private @Nullable Tree bucket;
+    private @Nullable TreeWriter bucket;
 
     /**
      * Creates a writer for the second pass, which must write the same records as the pass that computed {@code layout}.
@@ -25,15 +25,15 @@ public final class BoltWriter {
     public BoltWriter(OutputStream target, Layout layout) throws IOException {
         this.layout = layout;
         out = new PageWriter(target);
-        root = new Tree(out);
+        root = new TreeWriter(out);
         long freeList = 2;
-        out.write(new Meta(Format.PAGE_BYTES, layout.root(), freeList, layout.pages(), 0).toPage());
-        out.write(new Meta(Format.PAGE_BYTES, layout.root(), freeList, layout.pages(), 1).toPage());
-        out.write(new PageBuffer(Format.FREE_LIST));
+        out.write(new MetaPage(BoltFormat.PAGE_BYTES, layout.root(), freeList, layout.pages(), 0).toPage());
+        out.write(new MetaPage(BoltFormat.PAGE_BYTES, layout.root(), freeList, layout.pages(), 1).toPage());
+        out.write(new PageBuffer(BoltFormat.FREE_LIST));
     }
 
     /** Creates a writer for the first pass, which discards its output and only computes the layout. */
-    public static BoltWriter measuring() throws IOException {
+    public static BoltWriter forMeasuring() throws IOException {
         return new BoltWriter(OutputStream.nullOutputStream(), Layout.UNKNOWN);
     }
 
@@ -43,7 +43,7 @@ public final class BoltWriter {
             throw new IllegalStateException("the current bucket has not been ended");
         }
         bucketName = name.getBytes(StandardCharsets.UTF_8);
-        bucket = new Tree(out);
+        bucket = new TreeWriter(out);
     }
 
     /**
@@ -54,24 +54,24 @@ public final class BoltWriter {
      * @param valueLength the length of the value
      */
     public void put(byte[] key, byte[] value, int valueLength) throws IOException {
-        bucket().add(0, key, value, valueLength);
+        currentBucket().add(0, key, value, valueLength);
     }
 
     public void endBucket() throws IOException {
-        Tree written = bucket();
+        TreeWriter written = currentBucket();
         byte[] value;
         if (written.isEmpty()) { // Store an empty leaf page inline, as bbolt does for small buckets.
-            value = new byte[Format.BUCKET_BYTES + Format.HEADER_BYTES];
-            Format.putLong(value, Format.BUCKET_BYTES + 8, Format.LEAF);
+            value = new byte[BoltFormat.BUCKET_BYTES + BoltFormat.HEADER_BYTES];
+            BoltFormat.putLong(value, BoltFormat.BUCKET_BYTES + 8, BoltFormat.LEAF);
         } else {
-            value = new byte[Format.BUCKET_BYTES];
-            Format.putLong(value, 0, written.finish());
+            value = new byte[BoltFormat.BUCKET_BYTES];
+            BoltFormat.putLong(value, 0, written.finish());
         }
-        root.add(Format.IS_BUCKET, bucketName, value, value.length);
+        root.add(BoltFormat.IS_BUCKET, bucketName, value, value.length);
         bucket = null;
     }
 
-    private Tree bucket() {
+    private TreeWriter currentBucket() {
         if (bucket == null) {
             throw new IllegalStateException("no bucket is being written");
         }

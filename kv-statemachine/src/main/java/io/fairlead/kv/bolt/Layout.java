@@ -11,6 +11,6 @@ public record Layout(long root, long pages) {
 
     /** Returns the file size. */
     public long bytes() {
-        return pages * Format.PAGE_BYTES;
+        return pages * BoltFormat.PAGE_BYTES;
     }
 }

@@ -6,12 +6,12 @@ import java.util.Arrays;
 
 /** Builds one bbolt page. Contents that exceed the page size continue on overflow pages. */
 final class PageBuffer {
-    private static final byte[] PADDING = new byte[Format.PAGE_BYTES];
+    private static final byte[] PADDING = new byte[BoltFormat.PAGE_BYTES];
     private static final int KEPT_BYTES = 64 << 10;
 
     private final int type;
-    private byte[] elements = new byte[Format.HEADER_BYTES + 64 * Format.ELEMENT_BYTES];
-    private byte[] data = new byte[Format.PAGE_BYTES];
+    private byte[] elements = new byte[BoltFormat.HEADER_BYTES + 64 * BoltFormat.ELEMENT_BYTES];
+    private byte[] data = new byte[BoltFormat.PAGE_BYTES];
     private int count;
     private int dataBytes;
 
@@ -25,18 +25,18 @@ final class PageBuffer {
     }
 
     /** Returns whether additional elements, with {@code bytes} of keys and values, fit without an overflow page. */
-    boolean hasRoom(int more, long bytes) {
-        return Format.HEADER_BYTES + (long) (count + more) * Format.ELEMENT_BYTES + dataBytes + bytes
-                <= Format.PAGE_BYTES;
+    boolean hasCapacity(int extraElements, long bytes) {
+        return BoltFormat.HEADER_BYTES + (long) (count + extraElements) * BoltFormat.ELEMENT_BYTES + dataBytes + bytes
+                <= BoltFormat.PAGE_BYTES;
     }
 
     /** Adds an element to a leaf. */
     void add(int flags, byte[] key, byte[] value, int valueLength) {
         int element = newElement();
-        Format.putInt(elements, element, flags);
-        Format.putInt(elements, element + 4, dataBytes);
-        Format.putInt(elements, element + 8, key.length);
-        Format.putInt(elements, element + 12, valueLength);
+        BoltFormat.putInt(elements, element, flags);
+        BoltFormat.putInt(elements, element + 4, dataBytes);
+        BoltFormat.putInt(elements, element + 8, key.length);
+        BoltFormat.putInt(elements, element + 12, valueLength);
         append(key, key.length);
         append(value, valueLength);
     }
@@ -44,9 +44,9 @@ final class PageBuffer {
     /** Adds a page to a branch. */
     void add(byte[] firstKey, long child) {
         int element = newElement();
-        Format.putInt(elements, element, dataBytes);
-        Format.putInt(elements, element + 4, firstKey.length);
-        Format.putLong(elements, element + 8, child);
+        BoltFormat.putInt(elements, element, dataBytes);
+        BoltFormat.putInt(elements, element + 4, firstKey.length);
+        BoltFormat.putLong(elements, element + 8, child);
         append(firstKey, firstKey.length);
     }
 
@@ -74,26 +74,26 @@ final class PageBuffer {
      */
     long writeTo(OutputStream out, long id) throws IOException {
         int head = elementAt(count);
-        long pages = ((long) head + dataBytes + Format.PAGE_BYTES - 1) / Format.PAGE_BYTES;
-        Format.putHeader(elements, id, type, count, (int) (pages - 1));
-        int position = type == Format.LEAF ? 4 : 0;
+        long pages = ((long) head + dataBytes + BoltFormat.PAGE_BYTES - 1) / BoltFormat.PAGE_BYTES;
+        BoltFormat.putHeader(elements, id, type, count, (int) (pages - 1));
+        int position = type == BoltFormat.LEAF ? 4 : 0;
         // Keys and values follow the last element. Make each offset relative to its own element, as bbolt requires.
         for (int i = 0; i < count; i++) {
             int field = elementAt(i) + position;
-            Format.putInt(elements, field, Format.getInt(elements, field) + head - elementAt(i));
+            BoltFormat.putInt(elements, field, BoltFormat.getInt(elements, field) + head - elementAt(i));
         }
         out.write(elements, 0, head);
         out.write(data, 0, dataBytes);
-        out.write(PADDING, 0, (int) (pages * Format.PAGE_BYTES - head - dataBytes));
+        out.write(PADDING, 0, (int) (pages * BoltFormat.PAGE_BYTES - head - dataBytes));
         count = 0;
         dataBytes = 0;
         if (data.length > KEPT_BYTES) {
-            data = new byte[Format.PAGE_BYTES];
+            data = new byte[BoltFormat.PAGE_BYTES];
         }
         return pages;
     }
 
     private static int elementAt(int number) {
-        return Format.HEADER_BYTES + number * Format.ELEMENT_BYTES;
+        return BoltFormat.HEADER_BYTES + number * BoltFormat.ELEMENT_BYTES;
     }
 }

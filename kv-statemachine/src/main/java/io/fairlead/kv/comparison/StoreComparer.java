@@ -41,10 +41,10 @@ public final class StoreComparer implements AutoCloseable {
     private final RaftGroup<KvResult> group;
     private final KvStore store;
     private final Clock clock;
-    private final ComparisonTimes times;
-    private final Runnable onDiffering;
+    private final ComparisonSchedule schedule;
+    private final Runnable onMismatch;
     private final Worker worker;
-    private final AtomicReference<@Nullable FrozenStore> waiting = new AtomicReference<>();
+    private final AtomicReference<@Nullable FrozenStore> pendingStore = new AtomicReference<>();
     private volatile boolean isClosed;
     private volatile long comparedNanos;
     private volatile long comparedCompaction;
@@ -55,60 +55,60 @@ public final class StoreComparer implements AutoCloseable {
      * The last hash that this process reported. A mismatch for any other hash of this member is replayed from before a
      * restart.
      */
-    private volatile @Nullable StoreHashRequest answered;
+    private volatile @Nullable StoreHashRequest reportedHash;
 
     /**
      * Creates a comparer and starts it.
      *
-     * @param onDiffering called when this member's store differs from the majority; must not block
+     * @param onMismatch called when this member's store differs from the majority; must not block
      */
     public StoreComparer(
             RaftGroup<KvResult> group,
             KvStore store,
             Workers workers,
             Clock clock,
-            ComparisonTimes times,
-            Runnable onDiffering) {
+            ComparisonSchedule schedule,
+            Runnable onMismatch) {
         this.group = group;
         this.store = store;
         this.clock = clock;
-        this.times = times;
-        this.onDiffering = onDiffering;
+        this.schedule = schedule;
+        this.onMismatch = onMismatch;
         comparedNanos = clock.nanoTime();
         nextVerificationNanos = comparedNanos;
         comparedCompaction = store.compactedRevision();
         worker = workers.start("store-comparison");
         store.onComparison(new Listener());
-        worker.schedule(times.pause().toNanos(), this::look);
-        worker.schedule(PAUSE_NANOS, this::lookForDamage);
+        worker.schedule(schedule.pollInterval().toNanos(), this::compareIfDue);
+        worker.schedule(PAUSE_NANOS, this::checkForCorruption);
         worker.schedule(PAUSE_NANOS, this::repairTokenKey);
-        if (times.isAtStart() || store.awaitsAlarmRecheck()) {
-            worker.execute(this::compareSoon);
+        if (schedule.isAtStart() || store.awaitsAlarmRecheck()) {
+            worker.execute(this::proposeComparisonWithRetry);
         }
     }
 
-    private void look() {
-        boolean isDue = times.isDue(
+    private void compareIfDue() {
+        boolean isDue = schedule.isDue(
                 clock.nanoTime() - comparedNanos,
                 store.compactedRevision() != comparedCompaction,
                 !store.differingMembers().isEmpty());
         if (isDue && group.status().role() == Role.LEADER) {
-            var unused = compare(); // A failed proposal is retried at the next poll.
+            var unused = proposeComparison(); // A failed proposal is retried at the next poll.
         }
-        worker.schedule(times.pause().toNanos(), this::look);
+        worker.schedule(schedule.pollInterval().toNanos(), this::compareIfDue);
     }
 
     /**
      * Requests a comparison if a local store file is corrupt, to find out whether the majority has intact data. A
      * leader first transfers leadership: it cannot send snapshots of corrupt files, which could block the comparison.
      */
-    private void lookForDamage() {
+    private void checkForCorruption() {
         if (group.isStopped()) {
             return; // Stopping the group has closed the store.
         }
         if (!store.isDamaged()) {
             verifySnapshot();
-            worker.schedule(PAUSE_NANOS, this::lookForDamage);
+            worker.schedule(PAUSE_NANOS, this::checkForCorruption);
             return;
         }
         LOG.error("corrupt file detected in this member's store; requesting a data comparison so that it can"
@@ -116,8 +116,8 @@ public final class StoreComparer implements AutoCloseable {
         if (group.status().role() == Role.LEADER) {
             var unused = group.transferLeadership(0); // If the transfer fails, keep leading rather than have no leader.
         }
-        compareSoon();
-        worker.schedule(ComparisonTimes.WHILE_DIFFERING.toNanos(), this::lookForDamage);
+        proposeComparisonWithRetry();
+        worker.schedule(ComparisonSchedule.MISMATCH_INTERVAL.toNanos(), this::checkForCorruption);
     }
 
     /** Makes the members' {@linkplain TokenKeys token keys} equal, and then rechecks an alarm that they may have caused. */
@@ -132,7 +132,7 @@ public final class StoreComparer implements AutoCloseable {
         } else if (status.role() == Role.LEADER && status.term() != recheckedTerm && store.awaitsAlarmRecheck()) {
             recheckedTerm = status.term(); // Once per term: a new comparison cancels the running one.
             LOG.info("all members now have the same token key; the CORRUPT alarm is cleared if their stores agree");
-            compareSoon();
+            proposeComparisonWithRetry();
         }
         worker.schedule(PAUSE_NANOS, this::repairTokenKey);
     }
@@ -142,7 +142,7 @@ public final class StoreComparer implements AutoCloseable {
      * and may lack the last writes.
      */
     private void verifySnapshot() {
-        StoreHashRequest own = answered;
+        StoreHashRequest own = reportedHash;
         if (own != null && store.isUnverified()) {
             store.verify(own);
         }
@@ -153,67 +153,69 @@ public final class StoreComparer implements AutoCloseable {
             nextVerificationNanos = now + VERIFICATION_NANOS;
             LOG.info(
                     "requesting a data comparison to verify a snapshot from an earlier release; if this member's data differs, move the leadership so that another member sends the next snapshot");
-            compareSoon();
+            proposeComparisonWithRetry();
         }
     }
 
     /** Proposes a comparison, and retries until a leader accepts it. */
-    private void compareSoon() {
+    private void proposeComparisonWithRetry() {
         if (group.status().leader() == 0) {
-            worker.schedule(PAUSE_NANOS, this::compareSoon);
+            worker.schedule(PAUSE_NANOS, this::proposeComparisonWithRetry);
             return;
         }
-        var unused = compare().handle((done, failure) -> {
+        var unused = proposeComparison().handle((done, failure) -> {
             if (failure != null) {
-                worker.schedule(PAUSE_NANOS, this::compareSoon);
+                worker.schedule(PAUSE_NANOS, this::proposeComparisonWithRetry);
             }
             return true;
         });
     }
 
-    private CompletionStage<KvResult> compare() {
-        CompareStoresRequest question = CompareStoresRequest.newBuilder()
+    private CompletionStage<KvResult> proposeComparison() {
+        CompareStoresRequest request = CompareStoresRequest.newBuilder()
                 .addAllVoters(group.configuration().voters())
                 .build();
-        return group.propose(KvCommand.encode(KvCommand.Kind.STORE_COMPARE, KvCommand.Origin.NONE, question));
+        return group.propose(KvCommand.encode(KvCommand.Kind.STORE_COMPARE, KvCommand.Origin.NONE, request));
     }
 
-    private void hash() {
-        FrozenStore frozen = waiting.getAndSet(null);
+    private void hashPendingStore() {
+        FrozenStore frozen = pendingStore.getAndSet(null);
         if (frozen == null) {
             return;
         }
-        StoreHashRequest.Builder answer =
+        StoreHashRequest.Builder report =
                 StoreHashRequest.newBuilder().setIndex(frozen.index()).setMember(group.memberId());
         try (frozen) {
             OptionalLong hash = frozen.hash(() -> isClosed || frozen.index() != comparedIndex);
             if (hash.isEmpty()) {
                 return;
             }
-            answer.setHash(hash.getAsLong()).setUnreadable(store.isDamaged());
+            report.setHash(hash.getAsLong()).setUnreadable(store.isDamaged());
         } catch (StorageException e) {
-            if (!e.isDamage()) {
+            if (!e.isCorruption()) {
                 throw e;
             }
             LOG.error("cannot read this member's store to compute its hash: {}", e.getMessage());
-            answer.setUnreadable(true);
+            report.setUnreadable(true);
         }
-        answered = answer.build();
-        answer(answered);
+        reportedHash = report.build();
+        proposeHash(reportedHash);
     }
 
-    private void answer(StoreHashRequest hash) {
+    private void proposeHash(StoreHashRequest hash) {
         if (hash.getIndex() != comparedIndex) {
             return; // A newer comparison has made this hash obsolete.
         }
         var unused = group.propose(KvCommand.encode(KvCommand.Kind.STORE_HASH, KvCommand.Origin.NONE, hash))
                 .handle((done, failure) -> {
                     if (failure != null) {
-                        worker.schedule(PAUSE_NANOS, () -> answer(hash));
+                        worker.schedule(PAUSE_NANOS, () -> proposeHash(hash));
                     } else {
                         LOG.info(
                                 "finished {} of this member: index={} hash={}",
-                                times.behindCompactions().isZero() ? "corruption check" : "compaction hash check",
+                                schedule.intervalAfterCompaction().isZero()
+                                        ? "corruption check"
+                                        : "compaction hash check",
                                 hash.getIndex(),
                                 Long.toHexString(hash.getHash()));
                     }
@@ -221,8 +223,8 @@ public final class StoreComparer implements AutoCloseable {
                 });
     }
 
-    private void replaceWaiting(@Nullable FrozenStore next) {
-        FrozenStore former = waiting.getAndSet(next);
+    private void replacePendingStore(@Nullable FrozenStore next) {
+        FrozenStore former = pendingStore.getAndSet(next);
         if (former != null) {
             former.close();
         }
@@ -235,21 +237,21 @@ public final class StoreComparer implements AutoCloseable {
             comparedNanos = clock.nanoTime();
             comparedCompaction = store.compactedRevision();
             comparedIndex = frozen.index();
-            replaceWaiting(frozen);
+            replacePendingStore(frozen);
             if (isClosed) {
-                replaceWaiting(null);
+                replacePendingStore(null);
             }
-            worker.execute(StoreComparer.this::hash);
+            worker.execute(StoreComparer.this::hashPendingStore);
         }
 
         @Override
-        public void found(StoreHashRequest wrong) {
-            if (wrong.equals(answered)) {
-                onDiffering.run();
-            } else if (wrong.getMember() != group.memberId()) {
+        public void found(StoreHashRequest mismatch) {
+            if (mismatch.equals(reportedHash)) {
+                onMismatch.run();
+            } else if (mismatch.getMember() != group.memberId()) {
                 LOG.warn(
                         "data inconsistency detected: store hash differs from the majority: member={}",
-                        Long.toHexString(wrong.getMember()));
+                        Long.toHexString(mismatch.getMember()));
             }
         }
     }
@@ -259,6 +261,6 @@ public final class StoreComparer implements AutoCloseable {
         isClosed = true;
         store.onComparison(ComparisonListener.NONE);
         worker.close();
-        replaceWaiting(null);
+        replacePendingStore(null);
     }
 }

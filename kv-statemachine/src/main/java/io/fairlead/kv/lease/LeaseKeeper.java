@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Failure:</b> reported through the stage, always as a {@link RaftException}. Retrying is safe.
  */
 public final class LeaseKeeper implements AutoCloseable {
-    private static final Duration MAX_CONFIRMATION_GAP = Duration.ofNanos(2 * LeaseEnds.TICK_NANOS);
+    private static final Duration MAX_CONFIRMATION_GAP = Duration.ofNanos(2 * LeaseExpiryProposer.TICK_NANOS);
 
     /** The minimum grace period after an outage. It lets members resend the renewals that were lost. */
     private static final long MIN_GRACE_MILLIS = 1_500;
@@ -66,7 +66,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final KvStore store;
     private final Clock clock;
     private final Worker worker;
-    private final LeaderCalls calls;
+    private final LeaseCallBatcher calls;
     private final StoreCounters counters;
     private final long electionMillis;
     private final LeaseBrake brake;
@@ -99,8 +99,8 @@ public final class LeaseKeeper implements AutoCloseable {
         this.store = store;
         this.clock = clock;
         worker = workers.start("lease-keeper");
-        calls = new LeaderCalls(
-                new WayToLeader(), worker, clock, config.requestTimeout().toNanos());
+        calls = new LeaseCallBatcher(
+                new GroupLeaderChannel(), worker, clock, config.requestTimeout().toNanos());
         electionMillis = config.electionTimeout().toMillis();
         leaseClock = new QuorumClock(
                 clock::nanoTime, MAX_CONFIRMATION_GAP, Duration.ofMillis(Math.max(MIN_GRACE_MILLIS, electionMillis)));
@@ -110,7 +110,7 @@ public final class LeaseKeeper implements AutoCloseable {
             }
         }));
         group.answerAsLeader(this::answer);
-        group.addListener(new Leadership());
+        group.addListener(new LeadershipListener());
     }
 
     /**
@@ -145,7 +145,7 @@ public final class LeaseKeeper implements AutoCloseable {
                 result.completeExceptionally(
                         new NotAcceptedException(Refusal.NOT_LEADER, 0, "this member is not the leader"));
             } else {
-                leader.ifIdle(lease, idleMillis, write, result);
+                leader.writeIfIdle(lease, idleMillis, write, result);
             }
         });
         return result;
@@ -164,8 +164,9 @@ public final class LeaseKeeper implements AutoCloseable {
                 done.complete(false);
                 return;
             }
-            var unused = leading.noteSilent()
-                    .handle((isNoted, failure) -> done.complete(failure == null && Boolean.TRUE.equals(isNoted)));
+            var unused = leading.checkpointIdleLeases()
+                    .handle((isCheckpointed, failure) ->
+                            done.complete(failure == null && Boolean.TRUE.equals(isCheckpointed)));
         });
         return done;
     }
@@ -188,59 +189,59 @@ public final class LeaseKeeper implements AutoCloseable {
      * handler must pass on every request whose first byte is 1.
      */
     public CompletionStage<ByteBuffer> answer(ByteBuffer bytes) {
-        Question question = Question.decode(bytes);
-        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+        LeaseBatchRequest request = LeaseBatchRequest.decode(bytes);
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         worker.execute(() -> {
             if (leader == null) {
-                answer.completeExceptionally(new NotAcceptedException(
+                response.completeExceptionally(new NotAcceptedException(
                         Refusal.NOT_LEADER,
                         0,
                         "this member is not the leader, or has not yet applied the entries of earlier terms"));
             } else {
-                leader.answer(question, answer);
+                leader.handleRequest(request, response);
             }
         });
-        return answer;
+        return response;
     }
 
-    private void lead(long term) {
-        rest();
+    private void startLeading(long term) {
+        stopLeading();
         leaseClock.resume();
         leader = new LeaseLeader(group, store, worker, clock, leaseClock, term, electionMillis, brake);
     }
 
-    private void rest() {
+    private void stopLeading() {
         if (leader != null) {
-            leader.end();
+            leader.stop();
             leader = null;
         }
     }
 
     /** Sends requests through the group, or handles them locally if this member is the leader. */
-    private final class WayToLeader implements LeaderCalls.Way {
+    private final class GroupLeaderChannel implements LeaseCallBatcher.LeaderChannel {
         @Override
-        public CompletionStage<ByteBuffer> ask(ByteBuffer question) {
-            return leader == null ? group.askLeader(question) : answer(question);
+        public CompletionStage<ByteBuffer> send(ByteBuffer request) {
+            return leader == null ? group.askLeader(request) : answer(request);
         }
 
         @Override
-        public boolean isLocal() {
-            return leader != null && leader.isConfirmed();
+        public boolean canServeLocally() {
+            return leader != null && leader.isLeadershipConfirmed();
         }
     }
 
     /** Is notified on the group's event loop when this member gains or loses leadership. */
-    private final class Leadership implements RaftListener {
+    private final class LeadershipListener implements RaftListener {
         @Override
-        public void onRoleChanged(Role role, long term, long known, String why) {
+        public void onRoleChanged(Role role, long term, long leaderId, String reason) {
             if (role != Role.LEADER) {
-                worker.execute(LeaseKeeper.this::rest);
+                worker.execute(LeaseKeeper.this::stopLeading);
             }
         }
 
         @Override
         public void onLeaderReady(long term) {
-            worker.execute(() -> lead(term));
+            worker.execute(() -> startLeading(term));
         }
     }
 }

@@ -25,24 +25,24 @@ import java.util.function.Supplier;
  */
 final class LeaseLeader {
     /** The number of leases loaded per batch. One batch delays renewals by about 1 ms. */
-    private static final int LOADED_AT_ONCE = 1_000;
+    private static final int LOAD_BATCH_SIZE = 1_000;
 
     /** A leadership confirmation counts as recent for the election timeout divided by this number. */
-    private static final int RECENT_PARTS = 8;
+    private static final int RECENT_DIVISOR = 8;
 
     private final KvStore store;
     private final Worker worker;
     private final QuorumClock clock;
-    private final LeaseTimes times;
-    private final LeaseEnds ends;
-    private final Confirmation confirmation;
+    private final LeaseDeadlines times;
+    private final LeaseExpiryProposer expiryProposer;
+    private final LeadershipConfirmation confirmation;
     private final long graceMillis;
     private final LeaseBrake brake;
 
     /** The leases with an idle-timeout write in flight. Their renewals wait until that write completes. */
     private final Set<Long> fenced = new HashSet<>();
 
-    private boolean over;
+    private boolean isStopped;
 
     /**
      * Starts the lease timers of a new leader. Each lease gets its remaining TTL plus slightly more than one election
@@ -60,13 +60,13 @@ final class LeaseLeader {
         this.store = store;
         this.worker = worker;
         this.clock = leaseClock;
-        times = new LeaseTimes(clock.nanoTime());
-        long recentMillis = electionMillis / RECENT_PARTS;
-        confirmation = new Confirmation(group, worker, clock, leaseClock, term, recentMillis * 1_000_000);
+        times = new LeaseDeadlines(clock.nanoTime());
+        long recentMillis = electionMillis / RECENT_DIVISOR;
+        confirmation = new LeadershipConfirmation(group, worker, clock, leaseClock, term, recentMillis * 1_000_000);
         graceMillis = electionMillis + recentMillis;
         this.brake = brake;
-        ends = new LeaseEnds(group, store, worker, clock, this.clock, times, term, brake);
-        load(Long.MIN_VALUE);
+        expiryProposer = new LeaseExpiryProposer(group, store, worker, clock, this.clock, times, term, brake);
+        loadLeases(Long.MIN_VALUE);
         tick();
     }
 
@@ -75,43 +75,43 @@ final class LeaseLeader {
      * per tick.
      */
     private void tick() {
-        if (!over) {
-            worker.schedule(LeaseEnds.TICK_NANOS, this::tick);
-            confirmation.renew(failure -> {
+        if (!isStopped) {
+            worker.schedule(LeaseExpiryProposer.TICK_NANOS, this::tick);
+            confirmation.confirmLeadership(failure -> {
                 if (failure == null) {
-                    ends.writeDue();
+                    expiryProposer.proposeDueExpiries();
                 }
             });
         }
     }
 
     /** Stops the lease timers when this member loses leadership. */
-    void end() {
-        over = true;
-        confirmation.end();
-        ends.stop();
+    void stop() {
+        isStopped = true;
+        confirmation.stop();
+        expiryProposer.stop();
     }
 
     /** Checkpoints the remaining TTL of leases that were not renewed recently, for the next leader. */
-    CompletionStage<Boolean> noteSilent() {
-        return ends.noteSilent();
+    CompletionStage<Boolean> checkpointIdleLeases() {
+        return expiryProposer.checkpointIdleLeases();
     }
 
-    private void load(long from) {
-        if (over) {
+    private void loadLeases(long from) {
+        if (isStopped) {
             return;
         }
         long[] last = {0};
         int[] count = {0};
         store.leases(from, lease -> {
             if (times.find(lease.id()) < 0) {
-                add(lease);
+                startTimer(lease);
             }
             last[0] = lease.id();
-            return ++count[0] < LOADED_AT_ONCE;
+            return ++count[0] < LOAD_BATCH_SIZE;
         });
-        if (count[0] == LOADED_AT_ONCE && last[0] != Long.MAX_VALUE) {
-            worker.execute(() -> load(last[0] + 1));
+        if (count[0] == LOAD_BATCH_SIZE && last[0] != Long.MAX_VALUE) {
+            worker.execute(() -> loadLeases(last[0] + 1));
         }
     }
 
@@ -119,11 +119,11 @@ final class LeaseLeader {
      * Starts the timer of a stored lease and returns its slot. Assumes that the previous leader may have renewed the
      * lease just now.
      */
-    private int add(Lease lease) {
-        long most = lease.isExpired() ? 0 : lease.remainingSeconds() * 1000 + graceMillis;
-        long left = Math.min(most, brake.leftMillis(lease.id()));
-        long noted = Math.max(0, lease.checkpointSeconds());
-        return times.put(lease.id(), lease.grantedSeconds(), noted, clock.millis() + left);
+    private int startTimer(Lease lease) {
+        long maxMillis = lease.isExpired() ? 0 : lease.remainingSeconds() * 1000 + graceMillis;
+        long remaining = Math.min(maxMillis, brake.leftMillis(lease.id()));
+        long checkpointSeconds = Math.max(0, lease.checkpointSeconds());
+        return times.put(lease.id(), lease.grantedSeconds(), checkpointSeconds, clock.millis() + remaining);
     }
 
     /** Starts the timers of granted leases and removes those of ended leases, in order. */
@@ -139,16 +139,16 @@ final class LeaseLeader {
     }
 
     /** Performs a write if a lease has not been renewed for {@code idleMillis}. See {@link LeaseKeeper#ifIdle}. */
-    void ifIdle(long id, long idleMillis, Supplier<CompletionStage<?>> write, CompletableFuture<Long> result) {
+    void writeIfIdle(long id, long idleMillis, Supplier<CompletionStage<?>> write, CompletableFuture<Long> result) {
         if (completeUnlessIdle(id, clock.millis() - idleMillis, result)) {
             return;
         }
-        confirmation.renew(failure -> {
+        confirmation.confirmLeadership(failure -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (!completeUnlessIdle(id, clock.confirmedMillis() - idleMillis, result)) {
                 fenced.add(id);
-                unfenceAfter(CompletableFuture.completedFuture(id).thenCompose(any -> write.get()), id, result);
+                unblockRenewalsAfter(CompletableFuture.completedFuture(id).thenCompose(any -> write.get()), id, result);
             }
         });
     }
@@ -160,66 +160,69 @@ final class LeaseLeader {
     private boolean completeUnlessIdle(long id, long sinceMillis, CompletableFuture<Long> result) {
         int slot = times.find(id);
         if (slot < 0) {
-            slot = store.lease(id).map(this::add).orElse(-1);
+            slot = store.lease(id).map(this::startTimer).orElse(-1);
         }
         if (slot < 0 || fenced.contains(id)) {
             result.complete(0L);
             return true;
         }
         long renewedMillis = times.expiryMillis(slot) - times.grantedSeconds(slot) * 1000;
-        long left = renewedMillis - sinceMillis;
-        if (left > 0) {
+        long remaining = renewedMillis - sinceMillis;
+        if (remaining > 0) {
             // While the clock is stopped, a short remainder would make the caller poll in a tight loop.
-            result.complete(clock.isRunning() ? left : Math.max(left, LeaseEnds.TICK_NANOS / 1_000_000));
+            result.complete(
+                    clock.isRunning() ? remaining : Math.max(remaining, LeaseExpiryProposer.TICK_NANOS / 1_000_000));
         }
-        return left > 0;
+        return remaining > 0;
     }
 
     /**
      * Unblocks renewals once the outcome of {@code write} is final. A failed write may still commit, until a later
      * entry of this term is applied.
      */
-    private void unfenceAfter(CompletionStage<?> write, long id, CompletableFuture<Long> result) {
+    private void unblockRenewalsAfter(CompletionStage<?> write, long id, CompletableFuture<Long> result) {
         var unused = write.whenComplete((any, failure) -> worker.execute(() -> {
-            if (failure == null || over) {
+            if (failure == null || isStopped) {
                 fenced.remove(id);
                 result.complete(0L);
             } else {
-                worker.schedule(LeaseEnds.TICK_NANOS, () -> unfenceAfter(ends.clearNotes(List.of()), id, result));
+                worker.schedule(
+                        LeaseExpiryProposer.TICK_NANOS,
+                        () -> unblockRenewalsAfter(expiryProposer.clearCheckpoints(List.of()), id, result));
             }
         }));
     }
 
     /** Returns whether leadership was confirmed recently enough to serve renewals without contacting other members. */
-    boolean isConfirmed() {
-        return confirmation.isRecent();
+    boolean isLeadershipConfirmed() {
+        return confirmation.isRecentlyConfirmed();
     }
 
     /**
      * Responds to a lease request once a quorum has confirmed that this member was the leader when it arrived. A recent
      * earlier confirmation suffices if the request only renews known leases.
      */
-    void answer(Question question, CompletableFuture<ByteBuffer> answer) {
+    void handleRequest(LeaseBatchRequest request, CompletableFuture<ByteBuffer> response) {
         long now = clock.millis();
         boolean onlyRenews = true;
-        for (int i = 0; i < question.size(); i++) {
-            int slot = question.isRenewal(i) ? times.find(question.lease(i)) : -1;
+        for (int i = 0; i < request.size(); i++) {
+            int slot = request.isRenewal(i) ? times.find(request.lease(i)) : -1;
             if (slot >= 0) {
                 renew(slot, now);
             } else {
                 onlyRenews = false;
             }
         }
-        if (onlyRenews && confirmation.isRecent()) {
+        if (onlyRenews && confirmation.isRecentlyConfirmed()) {
             // Queued, so that pending revocations are seen first.
-            worker.execute(() -> answerNow(question, now, answer));
+            worker.execute(() -> respond(request, now, response));
             return;
         }
-        confirmation.renew(failure -> {
+        confirmation.confirmLeadership(failure -> {
             if (failure == null) {
-                answerNow(question, now, answer);
+                respond(request, now, response);
             } else {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
             }
         });
     }
@@ -234,48 +237,49 @@ final class LeaseLeader {
         return times.isEnding(slot) || times.expiryMillis(slot) <= now;
     }
 
-    private void answerNow(Question question, long asked, CompletableFuture<ByteBuffer> answer) {
+    private void respond(LeaseBatchRequest request, long receivedMillis, CompletableFuture<ByteBuffer> response) {
         List<LeaseCheckpoint> obsolete = new ArrayList<>();
-        ByteBuffer bytes = question.newAnswer();
-        for (int i = 0; i < question.size(); i++) {
-            Question.answer(bytes, answer(question.lease(i), question.isRenewal(i), asked, obsolete));
+        ByteBuffer bytes = request.allocateResponse();
+        for (int i = 0; i < request.size(); i++) {
+            LeaseBatchRequest.writeTimeToLive(
+                    bytes, renewOrQuery(request.lease(i), request.isRenewal(i), receivedMillis, obsolete));
         }
         bytes.flip();
         if (obsolete.isEmpty()) {
-            answer.complete(bytes);
+            response.complete(bytes);
             return;
         }
-        var unused = ends.clearNotes(obsolete).handle((done, problem) -> {
-            return problem == null ? answer.complete(bytes) : answer.completeExceptionally(problem);
+        var unused = expiryProposer.clearCheckpoints(obsolete).handle((done, problem) -> {
+            return problem == null ? response.complete(bytes) : response.completeExceptionally(problem);
         });
     }
 
     /** Renews or queries one lease. If a renewed lease has a TTL checkpoint, adds it to {@code obsolete}. */
-    private TimeToLive answer(long id, boolean isRenewal, long asked, List<LeaseCheckpoint> obsolete) {
+    private TimeToLive renewOrQuery(long id, boolean isRenewal, long receivedMillis, List<LeaseCheckpoint> obsolete) {
         int slot = times.find(id);
         if (slot < 0) {
             Lease lease = store.lease(id).orElse(null);
             if (lease == null) {
                 return isRenewal ? new TimeToLive(0, 0) : TimeToLive.UNKNOWN;
             }
-            slot = add(lease);
+            slot = startTimer(lease);
         }
         long granted = times.grantedSeconds(slot);
         long now = clock.millis();
         if (!isRenewal) {
-            long left = hasExpired(slot, now) ? 0 : (times.expiryMillis(slot) - now) / 1000;
-            return new TimeToLive(Math.min(left, granted), granted);
+            long remaining = hasExpired(slot, now) ? 0 : (times.expiryMillis(slot) - now) / 1000;
+            return new TimeToLive(Math.min(remaining, granted), granted);
         }
         if (hasExpired(slot, now) || fenced.contains(id)) {
             return TimeToLive.ENDING;
         }
         // Renew again: on arrival the lease may have been unloaded, or expired and not yet suspended.
-        renew(slot, asked);
-        long noted = times.notedSeconds(slot);
-        if (noted != 0) {
+        renew(slot, receivedMillis);
+        long checkpointSeconds = times.checkpointSeconds(slot);
+        if (checkpointSeconds != 0) {
             obsolete.add(LeaseCheckpoint.newBuilder()
                     .setID(id)
-                    .setRemainingTTL(noted)
+                    .setRemainingTTL(checkpointSeconds)
                     .build());
         }
         return new TimeToLive(granted, granted);

@@ -53,21 +53,21 @@ public final class Limit {
     private static final String CLUSTER = "in the cluster";
     private static final List<Kind> OF_USER = List.of(Kind.REQUESTS, Kind.WATCHES, Kind.LEASES);
     /** Longer descriptions are truncated: a prefix can have 1 million bytes, which does not fit in a header. */
-    private static final int MAX_LETTERS = 200;
+    private static final int MAX_DESCRIPTION_CHARS = 200;
 
     private static final String UNITS = " KMG";
     private static final Pattern PART =
             Pattern.compile("\\G[\\s,{]*\"?([A-Za-z]+)\"?\\s*[=:]\\s*\"?(\\d{1,9})([KMG])?(?:i?B)?\"?(?=[\\s,}]|$)");
     private static final Pattern REST = Pattern.compile("[\\s,}]*");
 
-    private final String whose;
+    private final String subject;
     private final KeyRange range;
-    private final Map<Kind, Long> most;
+    private final Map<Kind, Long> maximums;
 
-    private Limit(String whose, KeyRange range, Map<Kind, Long> most) {
-        this.whose = whose;
+    private Limit(String subject, KeyRange range, Map<Kind, Long> maximums) {
+        this.subject = subject;
         this.range = range;
-        this.most = most;
+        this.maximums = maximums;
     }
 
     /** Parses the limit of a key prefix. */
@@ -92,61 +92,62 @@ public final class Limit {
 
     /** Returns this limit with the fields that {@code override} has replaced. */
     Limit overriddenBy(Limit override) {
-        Map<Kind, Long> merged = new EnumMap<>(most);
-        merged.putAll(override.most);
-        return new Limit(whose, range, merged);
+        Map<Kind, Long> merged = new EnumMap<>(maximums);
+        merged.putAll(override.maximums);
+        return new Limit(subject, range, merged);
     }
 
     /** Returns whether releases without {@linkplain DefaultLimit default limits} reject this limit as malformed. */
     public boolean needsDefaultLimits() {
-        return isOf(Kind.ITEM) || whose.equals(AUTH) || whose.equals(CLUSTER);
+        return isOf(Kind.ITEM) || subject.equals(AUTH) || subject.equals(CLUSTER);
     }
 
-    private static Map<Kind, Long> parse(String text, List<Kind> possible) {
-        Map<Kind, Long> most = new EnumMap<>(Kind.class);
+    private static Map<Kind, Long> parse(String text, List<Kind> allowed) {
+        Map<Kind, Long> maximums = new EnumMap<>(Kind.class);
         Matcher part = PART.matcher(text);
         int end = 0;
         while (part.find()) {
             end = part.end();
             int unit = part.group(3) == null ? 0 : UNITS.indexOf(part.group(3));
-            most.put(kind(part.group(1), possible), Long.parseLong(part.group(2)) << (10 * unit));
+            maximums.put(parseKind(part.group(1), allowed), Long.parseLong(part.group(2)) << (10 * unit));
         }
-        if (most.isEmpty() || !REST.matcher(text).region(end, text.length()).matches()) {
-            throw new IllegalArgumentException("expected a value such as '" + words(possible, "=1000 ") + "=1000'");
+        if (maximums.isEmpty() || !REST.matcher(text).region(end, text.length()).matches()) {
+            throw new IllegalArgumentException(
+                    "expected a value such as '" + joinFieldNames(allowed, "=1000 ") + "=1000'");
         }
-        return most;
+        return maximums;
     }
 
-    private static Kind kind(String word, List<Kind> possible) {
-        for (Kind kind : possible) {
+    private static Kind parseKind(String word, List<Kind> allowed) {
+        for (Kind kind : allowed) {
             if (kind.word().equalsIgnoreCase(word)) {
                 return kind;
             }
         }
-        String shown = word.substring(0, Math.min(word.length(), MAX_LETTERS));
+        String shown = word.substring(0, Math.min(word.length(), MAX_DESCRIPTION_CHARS));
         throw new IllegalArgumentException(
-                "'" + shown + "' is not a valid limit for this key; use one of: " + words(possible, ", "));
+                "'" + shown + "' is not a valid limit for this key; use one of: " + joinFieldNames(allowed, ", "));
     }
 
-    private static String words(List<Kind> kinds, String between) {
-        return String.join(between, kinds.stream().map(Kind::word).toList());
+    private static String joinFieldNames(List<Kind> kinds, String separator) {
+        return String.join(separator, kinds.stream().map(Kind::word).toList());
     }
 
     /** Returns the maximum for a resource, or {@link Long#MAX_VALUE} if the resource is not limited. */
     public long most(Kind kind) {
-        return most.getOrDefault(kind, Long.MAX_VALUE);
+        return maximums.getOrDefault(kind, Long.MAX_VALUE);
     }
 
     /** Returns whether the resource is limited. */
     public boolean isOf(Kind kind) {
-        return most.containsKey(kind);
+        return maximums.containsKey(kind);
     }
 
     /**
      * Returns a description of the user or prefix that this limit applies to. It is unique among the current limits.
      */
     public String whose() {
-        return whose;
+        return subject;
     }
 
     /** Returns the keys that this limit applies to. The range is empty for the limit of a user. */
@@ -156,7 +157,9 @@ public final class Limit {
 
     /** Returns the details for the error message of a request that exceeds the limit. */
     public String exceeded(Kind kind) {
-        String shown = whose.length() <= MAX_LETTERS ? whose : whose.substring(0, MAX_LETTERS) + "...";
+        String shown = subject.length() <= MAX_DESCRIPTION_CHARS
+                ? subject
+                : subject.substring(0, MAX_DESCRIPTION_CHARS) + "...";
         return most(kind) + " " + kind.title + " " + shown;
     }
 }

@@ -99,18 +99,18 @@ public final class Limits {
     /** Sets a limit. Returns the previous limit, or null if there was none. */
     public @Nullable Limit put(byte[] key, Limit limit) {
         Limit before = limits.put(key, limit);
-        changed(key, before, limit);
+        onLimitChanged(key, before, limit);
         return before;
     }
 
     /** Removes a limit. Returns the removed limit, or null if there was none. */
     public @Nullable Limit remove(byte[] key) {
         Limit before = limits.remove(key);
-        changed(key, before, null);
+        onLimitChanged(key, before, null);
         return before;
     }
 
-    private void changed(byte[] key, @Nullable Limit before, @Nullable Limit after) {
+    private void onLimitChanged(byte[] key, @Nullable Limit before, @Nullable Limit after) {
         memberLimits += (isPerMember(after) ? 1 : 0) - (isPerMember(before) ? 1 : 0);
         hasMemberLimits = memberLimits > 0;
         if (startsWith(key, PREFIX) && (before == null) != (after == null)) {
@@ -203,7 +203,7 @@ public final class Limits {
         for (int length : possible) {
             if (length <= range.from().length) {
                 Limit limit = limits.get(join(PREFIX, Arrays.copyOf(range.from(), length)));
-                if (limit != null && hasAll(limit.range(), range)) {
+                if (limit != null && containsRange(limit.range(), range)) {
                     found.add(limit);
                 }
             }
@@ -211,7 +211,7 @@ public final class Limits {
         return found;
     }
 
-    private static boolean hasAll(KeyRange prefix, KeyRange range) {
+    private static boolean containsRange(KeyRange prefix, KeyRange range) {
         return prefix.to() == null || (range.to() != null && Arrays.compareUnsigned(range.to(), prefix.to()) <= 0);
     }
 

@@ -45,7 +45,7 @@ public final class ProposalCheck {
             boolean creates = tree.getWritesList().stream()
                     .flatMap(write -> write.getOpsList().stream())
                     .anyMatch(op -> op.getType() == TreeOp.Type.CREATE);
-            return creates ? refusalOfNew(DefaultLimit.ZNODES, tree.getSerializedSize()) : Optional.empty();
+            return creates ? checkCapacityForNewKey(DefaultLimit.ZNODES, tree.getSerializedSize()) : Optional.empty();
         }
         return request instanceof LeaseGrantRequest ? limits.leaseRefusal() : Optional.empty();
     }
@@ -63,14 +63,14 @@ public final class ProposalCheck {
         long size = (long) key.size() + put.getValue().size();
         Optional<KvResult> ifNew = size > limits.effective(covering).most(Kind.ITEM)
                 ? Optional.of(limits.exceeded(covering, Kind.ITEM))
-                : refusalOfNew(covering, size);
+                : checkCapacityForNewKey(covering, size);
         return ifNew.filter(any -> {
             long before = storedSize.applyAsLong(key);
             return before == 0 || size > before + Limits.STATUS_BYTES;
         });
     }
 
-    private Optional<KvResult> refusalOfNew(DefaultLimit covering, long size) {
+    private Optional<KvResult> checkCapacityForNewKey(DefaultLimit covering, long size) {
         Limit limit = limits.effective(covering);
         Usage usage = limits.usage(covering);
         if (usage.keys() >= limit.most(Kind.KEYS)) {

@@ -10,16 +10,22 @@ public final class Change {
     private final byte[] keyValue;
     private final long revision;
     private final boolean deletion;
-    private final long endedMain;
-    private final int endedSub;
+    private final long previousRevision;
+    private final int previousSubRevision;
 
-    Change(byte[] key, byte[] keyValue, long revision, boolean deletion, long endedMain, int endedSub) {
+    Change(
+            byte[] key,
+            byte[] keyValue,
+            long revision,
+            boolean deletion,
+            long previousRevision,
+            int previousSubRevision) {
         this.key = key;
         this.keyValue = keyValue;
         this.revision = revision;
         this.deletion = deletion;
-        this.endedMain = endedMain;
-        this.endedSub = endedSub;
+        this.previousRevision = previousRevision;
+        this.previousSubRevision = previousSubRevision;
     }
 
     /** The key that was put or deleted. */
@@ -42,12 +48,12 @@ public final class Change {
     }
 
     /** Returns the revision of the version that this change replaced or deleted; 0 if the key did not exist. */
-    public long endedMain() {
-        return endedMain;
+    public long previousRevision() {
+        return previousRevision;
     }
 
     /** Returns the sub-revision of the version that this change replaced or deleted. */
-    public int endedSub() {
-        return endedSub;
+    public int previousSubRevision() {
+        return previousSubRevision;
     }
 }

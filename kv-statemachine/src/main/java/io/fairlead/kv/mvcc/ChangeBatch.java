@@ -13,19 +13,19 @@ public final class ChangeBatch {
     private static final int MAX_BYTES = 16 << 20;
     private static final int OVERHEAD_BYTES = 100;
 
-    private final long after;
-    private long last;
+    private final long baseRevision;
+    private long lastRevision;
     private List<Change> changes = new ArrayList<>();
     private long bytes;
     private boolean complete = true;
 
-    ChangeBatch(long after) {
-        this.after = after;
-        this.last = after;
+    ChangeBatch(long baseRevision) {
+        this.baseRevision = baseRevision;
+        this.lastRevision = baseRevision;
     }
 
     void add(Change change) {
-        last = change.revision();
+        lastRevision = change.revision();
         bytes += change.keyValue().length + OVERHEAD_BYTES;
         if (bytes <= MAX_BYTES) {
             changes.add(change);
@@ -37,17 +37,17 @@ public final class ChangeBatch {
 
     /** Extends the batch over skipped revisions, which have no events for watchers. */
     void skipTo(long revision) {
-        last = revision;
+        lastRevision = revision;
     }
 
     /** The revision before the first change. */
-    public long after() {
-        return after;
+    public long baseRevision() {
+        return baseRevision;
     }
 
-    /** The revision of the last change or skip; {@link #after} if there is none. */
-    public long last() {
-        return last;
+    /** The revision of the last change or skip; {@link #baseRevision} if there is none. */
+    public long lastRevision() {
+        return lastRevision;
     }
 
     /** Returns whether the batch holds its changes in memory. If not, they must be read from disk. */

@@ -20,7 +20,7 @@ import org.rocksdb.RocksIterator;
  */
 public final class ChangeReader {
     private final KvDatabase db;
-    private final ReadOptions at;
+    private final ReadOptions readOptions;
     private final long compacted;
     private final ReadBuffers buffers = new ReadBuffers();
     private final StoredVersion change = new StoredVersion();
@@ -28,7 +28,7 @@ public final class ChangeReader {
     /** Reads {@code view}; the caller holds a reference to it. */
     public ChangeReader(View view) {
         db = view.database();
-        at = view.readOptions();
+        readOptions = view.readOptions();
         compacted = view.state().compactedRevision();
     }
 
@@ -39,12 +39,12 @@ public final class ChangeReader {
      * @param withPrevious whether each event includes the key's previous version, if that is still readable
      */
     public void read(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
-        try (RocksIterator changes = db.iterator(Family.REV, at)) {
+        try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
             for (changes.seek(Records.revisionKey(from, 0)); db.isValid(changes); changes.next()) {
                 byte[] record = changes.value();
                 change.read(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
-                if (change.compareKey(range.from()) >= 0 && change.isInside(range)) {
-                    events.accept(event(changes.key(), record, withPrevious));
+                if (change.compareKey(range.from()) >= 0 && change.isBeforeEndOf(range)) {
+                    events.accept(toEvent(changes.key(), record, withPrevious));
                 }
             }
         }
@@ -57,32 +57,34 @@ public final class ChangeReader {
      * @param sub the first sub-revision within that revision
      */
     public void read(long main, int sub, Visitor visitor) {
-        try (RocksIterator changes = db.iterator(Family.REV, at)) {
+        try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
             for (changes.seek(Records.revisionKey(main, sub)); db.isValid(changes); changes.next()) {
                 byte[] revision = changes.key();
                 long changeMain = Records.getLong(revision, 0);
                 int changeSub = (int) Records.getLong(revision, 9);
-                if (!visitor.goesOn(changeMain, changeSub)) {
+                if (!visitor.shouldContinue(changeMain, changeSub)) {
                     return;
                 }
                 byte[] record = changes.value();
                 int length = record.length - Records.TRAILER_BYTES;
                 change.read(record, 0, length, 0, false);
                 byte[] key = change.key();
-                if (visitor.wants(key)) {
+                if (visitor.acceptsKey(key)) {
                     boolean isDeletion = revision.length == Records.TOMBSTONE_KEY_BYTES;
-                    long endedMain = Records.endedMain(record, record.length);
-                    int endedSub = Records.endedSub(record, record.length);
+                    long previousRevision = Records.previousRevision(record, record.length);
+                    int previousSubRevision = Records.previousSubRevision(record, record.length);
                     byte[] keyValue = Arrays.copyOf(record, length);
-                    visitor.visit(new Change(key, keyValue, changeMain, isDeletion, endedMain, endedSub), changeSub);
+                    visitor.visit(
+                            new Change(key, keyValue, changeMain, isDeletion, previousRevision, previousSubRevision),
+                            changeSub);
                 }
             }
         }
     }
 
     /** Reads the serialized version that a change replaced or deleted. That version must exist in the view. */
-    public byte[] previous(Change ending) {
-        buffers.change(db, at, ending.endedMain(), ending.endedSub(), change);
+    public byte[] readPreviousVersion(Change successor) {
+        buffers.readChange(db, readOptions, successor.previousRevision(), successor.previousSubRevision(), change);
         byte[] previous = change.toBytes();
         buffers.trim();
         return previous;
@@ -91,16 +93,16 @@ public final class ChangeReader {
     /** Receives key changes in revision order. */
     public interface Visitor {
         /** Returns false to stop reading before the change at this revision. */
-        boolean goesOn(long main, int sub);
+        boolean shouldContinue(long main, int sub);
 
         /** Returns whether changes of this key should be passed to {@link #visit}. */
-        boolean wants(byte[] key);
+        boolean acceptsKey(byte[] key);
 
         /** Receives a change of an accepted key, with its sub-revision. */
         void visit(Change change, int sub);
     }
 
-    private Event event(byte[] revision, byte[] record, boolean withPrevious) {
+    private Event toEvent(byte[] revision, byte[] record, boolean withPrevious) {
         long main = Records.getLong(revision, 0);
         Event.Builder event = Event.newBuilder();
         if (revision.length == Records.TOMBSTONE_KEY_BYTES) {
@@ -109,9 +111,10 @@ public final class ChangeReader {
         } else {
             event.setKv(keyValue(change));
         }
-        long endedMain = Records.endedMain(record, record.length);
-        if (withPrevious && endedMain != 0 && main - 1 >= compacted) {
-            buffers.change(db, at, endedMain, Records.endedSub(record, record.length), change);
+        long previousRevision = Records.previousRevision(record, record.length);
+        if (withPrevious && previousRevision != 0 && main - 1 >= compacted) {
+            buffers.readChange(
+                    db, readOptions, previousRevision, Records.previousSubRevision(record, record.length), change);
             event.setPrevKv(keyValue(change));
         }
         return event.build();

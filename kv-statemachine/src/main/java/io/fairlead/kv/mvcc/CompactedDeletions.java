@@ -20,7 +20,7 @@ import org.rocksdb.RocksIterator;
  * does not move with compactions. It is a bounded set of disjoint key spans, each with the revision of its last deletion.
  * When there are too many, close neighbors become one span. Members that compact the same history get the same spans.
  *
- * <p><b>Threads:</b> the compactor's; {@link #last}, any.
+ * <p><b>Threads:</b> the compactor's; {@link #lastDeletionRevision}, any.
  */
 final class CompactedDeletions {
     private static final int MAX_SPANS = 2048;
@@ -34,22 +34,22 @@ final class CompactedDeletions {
     /** The spans of deleted keys, indexed by the {@link #recordKey} of their first key. */
     private final NavigableMap<byte[], Span> spans = new TreeMap<>(Arrays::compareUnsigned);
 
-    private final long unknownUpTo;
+    private final long lastUntrackedRevision;
 
     /** A span of deleted keys: the revision of its latest deletion, and the {@link #recordKey} of its last key. */
     @SuppressWarnings("ArrayRecordComponent") // The array is never modified, and spans are never compared.
-    private record Span(long revision, byte[] last) {
+    private record Span(long revision, byte[] lastDeletionRevision) {
         static Span parse(byte[] value) {
             return new Span(Records.getLong(value, 0), Arrays.copyOfRange(value, Long.BYTES, value.length));
         }
 
-        boolean reaches(byte[] recordKey) {
-            return Arrays.compareUnsigned(last, recordKey) >= 0;
+        boolean endsAtOrAfter(byte[] recordKey) {
+            return Arrays.compareUnsigned(lastDeletionRevision, recordKey) >= 0;
         }
     }
 
     CompactedDeletions(KvDatabase db) {
-        unknownUpTo = unknownUpTo(db, null);
+        lastUntrackedRevision = lastUntrackedRevision(db, null);
         try (RocksIterator records = db.iterator(Family.META, null)) {
             for (records.seek(SPANS); isAtSpan(db, records); records.next()) {
                 spans.put(records.key(), Span.parse(records.value()));
@@ -61,10 +61,10 @@ final class CompactedDeletions {
      * Returns the revision up to which compacted deletions are unknown, because an earlier release compacted without
      * recording them.
      */
-    private static long unknownUpTo(KvDatabase db, @Nullable ReadOptions at) {
-        long progress = Compactor.progress(db, at);
+    private static long lastUntrackedRevision(KvDatabase db, @Nullable ReadOptions readOptions) {
+        long progress = Compactor.readProgress(db, readOptions);
         byte[] coverage = new byte[2 * Long.BYTES];
-        boolean isCurrent = db.get(Family.META, at, COVERAGE, COVERAGE.length, coverage) >= 0
+        boolean isCurrent = db.get(Family.META, readOptions, COVERAGE, COVERAGE.length, coverage) >= 0
                 && Records.getLong(coverage, 0) == progress;
         return isCurrent ? Records.getLong(coverage, Long.BYTES) : Math.max(0, progress);
     }
@@ -79,25 +79,25 @@ final class CompactedDeletions {
     }
 
     private static boolean isAtSpan(KvDatabase db, RocksIterator records) {
-        return db.isValid(records) && commonLength(records.key(), SPANS) == SPANS.length;
+        return db.isValid(records) && commonPrefixLength(records.key(), SPANS) == SPANS.length;
     }
 
-    private static int commonLength(byte[] one, byte[] other) {
-        int mismatch = Arrays.mismatch(one, other);
-        return mismatch < 0 ? one.length : mismatch;
+    private static int commonPrefixLength(byte[] left, byte[] right) {
+        int mismatch = Arrays.mismatch(left, right);
+        return mismatch < 0 ? left.length : mismatch;
     }
 
     /** Records a deletion in the batch that removes it from the history. */
     void add(BatchBuffer batch, byte[] key, long revision) {
         byte[] recordKey = recordKey(key);
         Map.Entry<byte[], Span> before = spans.floorEntry(recordKey);
-        if (before == null || !before.getValue().reaches(recordKey)) {
+        if (before == null || !before.getValue().endsAtOrAfter(recordKey)) {
             put(batch, recordKey, new Span(revision, recordKey));
         } else if (before.getValue().revision < revision) {
-            put(batch, before.getKey(), new Span(revision, before.getValue().last));
+            put(batch, before.getKey(), new Span(revision, before.getValue().lastDeletionRevision));
         }
         if (spans.size() > MAX_SPANS) {
-            mergeClosest(batch);
+            mergeClosestSpans(batch);
         }
     }
 
@@ -106,19 +106,19 @@ final class CompactedDeletions {
         batch.put(
                 Family.META,
                 first,
-                ByteBuffer.allocate(Long.BYTES + span.last.length)
+                ByteBuffer.allocate(Long.BYTES + span.lastDeletionRevision.length)
                         .putLong(span.revision)
-                        .put(span.last)
+                        .put(span.lastDeletionRevision)
                         .array());
     }
 
     /** Merges the run of spans with the longest common prefix, so that many deletions in one place affect no other. */
-    private void mergeClosest(BatchBuffer batch) {
+    private void mergeClosestSpans(BatchBuffer batch) {
         List<byte[]> firsts = List.copyOf(spans.keySet());
         int best = 0;
         int bestLength = -1;
         for (int i = 0; i + MERGED_SPANS <= firsts.size(); i++) {
-            int length = commonLength(firsts.get(i), firsts.get(i + MERGED_SPANS - 1));
+            int length = commonPrefixLength(firsts.get(i), firsts.get(i + MERGED_SPANS - 1));
             if (length > bestLength) {
                 best = i;
                 bestLength = length;
@@ -128,7 +128,7 @@ final class CompactedDeletions {
                 spans.subMap(firsts.get(best), true, firsts.get(best + MERGED_SPANS - 1), true);
         Span merged = new Span(
                 run.values().stream().mapToLong(Span::revision).max().orElseThrow(),
-                run.lastEntry().getValue().last);
+                run.lastEntry().getValue().lastDeletionRevision);
         run.keySet().forEach(first -> batch.delete(Family.META, first, first.length));
         run.clear();
         put(batch, firsts.get(best), merged);
@@ -144,14 +144,14 @@ final class CompactedDeletions {
                 COVERAGE,
                 ByteBuffer.allocate(2 * Long.BYTES)
                         .putLong(progress)
-                        .putLong(unknownUpTo)
+                        .putLong(lastUntrackedRevision)
                         .array());
     }
 
     /** Returns an upper bound of the revisions of compacted deletions in a range; 0 if there were none. */
-    static long last(View view, KeyRange range) {
+    static long lastDeletionRevision(View view, KeyRange range) {
         KvDatabase db = view.database();
-        long last = unknownUpTo(db, view.readOptions());
+        long last = lastUntrackedRevision(db, view.readOptions());
         byte[] from = recordKey(range.from());
         try (RocksIterator records = db.iterator(Family.META, view.readOptions())) {
             records.seekForPrev(from);
@@ -164,7 +164,7 @@ final class CompactedDeletions {
                     break;
                 }
                 Span span = Span.parse(records.value());
-                last = span.reaches(from) ? Math.max(last, span.revision) : last;
+                last = span.endsAtOrAfter(from) ? Math.max(last, span.revision) : last;
             }
         }
         return last;

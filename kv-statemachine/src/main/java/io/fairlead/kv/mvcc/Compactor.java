@@ -23,19 +23,19 @@ import org.slf4j.LoggerFactory;
  * there after a crash. After large deletions it rewrites the files instead of waiting for RocksDB, because operators
  * expect the size to drop.
  *
- * <p><b>Threads:</b> the applier thread calls {@link #request} and {@link #close}; any thread may call
- * {@link #compacted} and {@link #reclaim}. The work runs on the compactor's own thread.
+ * <p><b>Threads:</b> the applier thread calls {@link #requestCompaction} and {@link #close}; any thread may call
+ * {@link #whenCompacted} and {@link #reclaim}. The work runs on the compactor's own thread.
  */
 public final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final int MAX_BATCH_BYTES = 1 << 20;
     /** A compaction must delete more than this many bytes to trigger a rewrite of the files. */
-    private static final long LITTLE_BYTES = 16 << 20;
+    private static final long MIN_REWRITE_BYTES = 16 << 20;
     /** Defragmentation is skipped unless the deleted bytes exceed the store size divided by this number. */
-    private static final int NEXT_TO_NOTHING = 50;
+    private static final int MIN_GAIN_DIVISOR = 50;
 
-    private static final int RESTS_A_STEP = 4;
-    private static final int MOST_PAUSES = 10;
+    private static final int PAUSE_TO_WORK_RATIO = 4;
+    private static final int MAX_PAUSE_FACTOR = 10;
 
     private static final long READERS_POLL_MILLIS = 500;
     private static final byte[] PROGRESS = "compaction".getBytes(StandardCharsets.US_ASCII);
@@ -60,8 +60,8 @@ public final class Compactor {
 
     private long deletedBytes;
     private long averageBytes;
-    private long restedFrom;
-    private volatile long leavingBytes;
+    private long pauseStartSequence;
+    private volatile long pendingReclaimBytes;
     private volatile boolean closed;
 
     /** Creates a compactor that resumes from the progress stored in the database. */
@@ -71,7 +71,7 @@ public final class Compactor {
         this.options = options;
         batch = db.newBatch();
         deletions = new CompactedDeletions(db);
-        finished.reach(progress(db, null));
+        finished.advanceTo(readProgress(db, null));
         mayHaveOldDeletions = finished.value() > 0;
         executor = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "kv-compaction");
@@ -84,10 +84,10 @@ public final class Compactor {
      * Starts deleting the versions that the compaction at {@code revision} made unreadable. That compaction must be
      * committed.
      */
-    public void request(long revision) {
+    public void requestCompaction(long revision) {
         if (revision > finished.value()) {
             finished.resume();
-            executor.execute(() -> step(revision, true));
+            executor.execute(() -> runStep(revision, true));
         }
     }
 
@@ -95,21 +95,21 @@ public final class Compactor {
      * Returns a future that completes when the versions compacted at {@code revision} are deleted. It fails if the
      * compactor fails or closes first.
      */
-    public CompletableFuture<Void> compacted(long revision) {
-        return finished.reached(revision);
+    public CompletableFuture<Void> whenCompacted(long revision) {
+        return finished.whenReached(revision);
     }
 
     /** Returns the approximate size of deleted versions whose disk space is freed once older reads have finished. */
-    public long leavingBytes() {
-        return leavingBytes;
+    public long pendingReclaimBytes() {
+        return pendingReclaimBytes;
     }
 
     /** Rewrites the files in the background to free the space of deleted versions, unless the gain is negligible. */
-    public void giveRoomBack() {
+    public void defragment() {
         if (!closed) {
             executor.execute(() -> {
-                if (deletedBytes > db.sizeBytes() / NEXT_TO_NOTHING) {
-                    rewrite();
+                if (deletedBytes > db.sizeBytes() / MIN_GAIN_DIVISOR) {
+                    rewriteFiles();
                 }
             });
         }
@@ -120,7 +120,7 @@ public final class Compactor {
         long number = reclaimsRequested.incrementAndGet();
         try {
             reclaimed.resume();
-            CompletableFuture<Void> done = reclaimed.reached(number);
+            CompletableFuture<Void> done = reclaimed.whenReached(number);
             executor.execute(() -> reclaim(number));
             return done;
         } catch (RejectedExecutionException e) {
@@ -132,10 +132,10 @@ public final class Compactor {
         reclaimsBegun = Math.max(reclaimsBegun, number);
         try {
             if (deletedBytes > 0 || mayHaveOldDeletions) {
-                rewrite();
+                rewriteFiles();
             } else if (!isRewritePending) {
                 db.flush(true);
-                reclaimed.reach(number);
+                reclaimed.advanceTo(number);
             }
         } catch (RuntimeException e) {
             reclaimed.fail(e);
@@ -157,19 +157,19 @@ public final class Compactor {
     public void close() {
         closed = true;
         executor.shutdownNow();
-        db.stopRewriting();
+        db.abortCompactions();
         try {
             executor.awaitTermination(1, TimeUnit.MINUTES);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         db.release();
-        IllegalStateException why = new IllegalStateException("the store was closed or replaced");
-        finished.fail(why);
-        reclaimed.fail(why);
+        IllegalStateException failure = new IllegalStateException("the store was closed or replaced");
+        finished.fail(failure);
+        reclaimed.fail(failure);
     }
 
-    private void step(long target, boolean isFirst) {
+    private void runStep(long target, boolean isFirst) {
         if (closed || finished.value() >= target) {
             return;
         }
@@ -177,21 +177,21 @@ public final class Compactor {
             if (isFirst) {
                 // Reload: a failed step may have left unwritten spans in memory.
                 deletions = new CompactedDeletions(db);
-                averageBytes = db.sizeBytes() / Math.max(1, db.property("rocksdb.estimate-num-keys"));
+                averageBytes = db.sizeBytes() / Math.max(1, db.sumProperty("rocksdb.estimate-num-keys"));
             }
             long beganNanos = System.nanoTime();
-            long ofOthers = db.newestSequence() - restedFrom;
-            long reached = deleteSome(finished.value(), target);
-            restedFrom = db.newestSequence();
-            finished.reach(reached);
+            long concurrentWrites = db.newestSequence() - pauseStartSequence;
+            long reached = deleteNextBatch(finished.value(), target);
+            pauseStartSequence = db.newestSequence();
+            finished.advanceTo(reached);
             if (reached < target) {
-                long rest = restNanos(System.nanoTime() - beganNanos, ofOthers);
-                var unused = executor.schedule(() -> step(target, false), rest, TimeUnit.NANOSECONDS);
+                long pause = pauseNanos(System.nanoTime() - beganNanos, concurrentWrites);
+                var unused = executor.schedule(() -> runStep(target, false), pause, TimeUnit.NANOSECONDS);
                 return;
             }
             LOG.info("finished scheduled compaction: revision={}", target);
-            if (deletedBytes > Math.max(LITTLE_BYTES, db.sizeBytes() / 4)) {
-                rewrite();
+            if (deletedBytes > Math.max(MIN_REWRITE_BYTES, db.sizeBytes() / 4)) {
+                rewriteFiles();
             }
         } catch (RuntimeException e) {
             if (!closed) {
@@ -205,43 +205,43 @@ public final class Compactor {
      * Returns the pause before the next compaction step. A slow step indicates a busy CPU or disk, so the pause grows,
      * unless compaction would fall behind the incoming writes.
      *
-     * @param ofOthers the number of records written during the previous pause
+     * @param concurrentWrites the number of records written during the previous pause
      */
-    private long restNanos(long tookNanos, long ofOthers) {
-        long least = TimeUnit.MILLISECONDS.toNanos(options.compactionPauseMillis());
-        return ofOthers > options.compactionBatch() / 2
-                ? least
-                : Math.max(least, Math.min(RESTS_A_STEP * tookNanos, MOST_PAUSES * least));
+    private long pauseNanos(long elapsedNanos, long concurrentWrites) {
+        long minPause = TimeUnit.MILLISECONDS.toNanos(options.compactionPauseMillis());
+        return concurrentWrites > options.compactionBatch() / 2
+                ? minPause
+                : Math.max(minPause, Math.min(PAUSE_TO_WORK_RATIO * elapsedNanos, MAX_PAUSE_FACTOR * minPause));
     }
 
-    private void rewrite() {
-        long leavingAlready = leavingBytes;
-        leavingBytes = leavingAlready + deletedBytes;
+    private void rewriteFiles() {
+        long alreadyPending = pendingReclaimBytes;
+        pendingReclaimBytes = alreadyPending + deletedBytes;
         deletedBytes = 0;
         mayHaveOldDeletions = false;
         boolean wasPending = isRewritePending;
         isRewritePending = true;
         deletedAt = db.newestSequence();
         if (!wasPending) {
-            rewriteWhenUnread(1);
+            rewriteAfterOldReadsEnd(1);
         }
     }
 
     /** Rewrites the files when no reader sees the deleted versions any more; until then they would be kept. */
-    private void rewriteWhenUnread(long retryMillis) {
+    private void rewriteAfterOldReadsEnd(long retryMillis) {
         try {
-            if (db.isRead(deletedAt)) {
+            if (db.hasSnapshotBefore(deletedAt)) {
                 if (retryMillis == READERS_POLL_MILLIS) {
                     overdueBefore = deletedAt;
                 }
                 long next = Math.min(2 * retryMillis, READERS_POLL_MILLIS);
-                var unused = executor.schedule(() -> rewriteWhenUnread(next), retryMillis, TimeUnit.MILLISECONDS);
+                var unused = executor.schedule(() -> rewriteAfterOldReadsEnd(next), retryMillis, TimeUnit.MILLISECONDS);
                 return;
             }
             if (!closed) {
-                db.rewrite();
-                leavingBytes = 0;
-                reclaimed.reach(reclaimsBegun);
+                db.compactFiles();
+                pendingReclaimBytes = 0;
+                reclaimed.advanceTo(reclaimsBegun);
             }
         } catch (RuntimeException e) {
             if (!closed) {
@@ -254,33 +254,33 @@ public final class Compactor {
     }
 
     /** Deletes the next batch of compacted versions. Returns the revision up to which deletion is complete. */
-    private long deleteSome(long from, long target) {
+    private long deleteNextBatch(long from, long target) {
         batch.clear();
         long done = from;
         boolean isLast = true;
-        boolean isMuch = false;
+        boolean hasFlushed = false;
         StoredVersion change = new StoredVersion();
-        try (RocksIterator changes = db.lastIterator(Family.REV)) {
+        try (RocksIterator changes = db.uncachedIterator(Family.REV)) {
             for (changes.seek(Records.revisionKey(Math.max(from, 0), 0)); db.isValid(changes); changes.next()) {
                 byte[] key = changes.key();
                 long main = Records.getLong(key, 0);
                 if (main > target) {
                     break;
                 }
-                if ((isMuch || batch.count() >= options.compactionBatch()) && main > done) {
+                if ((hasFlushed || batch.count() >= options.compactionBatch()) && main > done) {
                     isLast = false; // A step ends only at a revision boundary.
                     break;
                 }
                 if (batch.sizeBytes() > MAX_BATCH_BYTES) { // Flush within a very large revision; repeating it is safe.
                     db.write(batch);
                     batch.clear();
-                    isMuch = true;
+                    hasFlushed = true;
                 }
                 done = main;
                 if (main > from) {
                     byte[] record = changes.value();
                     change.read(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
-                    deleteEnded(record, change.key());
+                    deletePreviousVersion(record, change.key());
                     if (key.length == Records.TOMBSTONE_KEY_BYTES) {
                         deletions.add(batch, change.key(), main);
                     }
@@ -292,21 +292,21 @@ public final class Compactor {
             }
         }
         long reached = isLast ? target : done;
-        RevisionTimes.forget(db, batch, from, reached);
+        RevisionTimes.deleteCompactedMarks(db, batch, from, reached);
         deletions.markProgress(batch, reached);
-        batch.put(Family.META, PROGRESS, Records.longValue(reached));
+        batch.put(Family.META, PROGRESS, Records.encodeLong(reached));
         db.write(batch);
         return reached;
     }
 
     /** Deletes the version that a change replaced or deleted. */
-    private void deleteEnded(byte[] record, byte[] key) {
-        long main = Records.endedMain(record, record.length);
+    private void deletePreviousVersion(byte[] record, byte[] key) {
+        long main = Records.previousRevision(record, record.length);
         if (main == 0) {
             return;
         }
-        int sub = Records.endedSub(record, record.length);
-        if (Records.isEndedEntered(record, record.length)) {
+        int sub = Records.previousSubRevision(record, record.length);
+        if (Records.isPreviousIndexed(record, record.length)) {
             byte[] historyKey = Records.historyKey(key, main, sub);
             batch.delete(Family.HISTORY, historyKey, historyKey.length);
         }
@@ -316,11 +316,11 @@ public final class Compactor {
     /**
      * Returns the revision up to which compacted versions are physically deleted; -1 if none are.
      *
-     * @param at selects the snapshot to read; null for the latest state
+     * @param readOptions selects the snapshot to read; null for the latest state
      */
-    static long progress(KvDatabase db, @Nullable ReadOptions at) {
+    static long readProgress(KvDatabase db, @Nullable ReadOptions readOptions) {
         byte[] target = new byte[8];
-        int length = db.get(Family.META, at, PROGRESS, PROGRESS.length, target);
+        int length = db.get(Family.META, readOptions, PROGRESS, PROGRESS.length, target);
         return length < 0 ? -1 : Records.getLong(target, 0);
     }
 }

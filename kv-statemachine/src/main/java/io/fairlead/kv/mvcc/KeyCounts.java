@@ -62,7 +62,7 @@ final class KeyCounts {
         return total;
     }
 
-    int buckets() {
+    int bucketCount() {
         int buckets = 0;
         for (Chunk chunk : chunks) {
             buckets += chunk.fences.length;
@@ -82,7 +82,7 @@ final class KeyCounts {
         int firstChunk = chunkOf(from);
         int first = chunks[firstChunk].bucketOf(from);
         byte[] firstFence = chunks[firstChunk].fences[first];
-        byte[] firstEnd = fenceBehind(firstChunk, first);
+        byte[] firstEnd = nextFence(firstChunk, first);
         if (to != null && (firstEnd == null || Arrays.compareUnsigned(to, firstEnd) < 0)) {
             return counter.count(from, to);
         }
@@ -116,7 +116,7 @@ final class KeyCounts {
         return sum;
     }
 
-    private byte @Nullable [] fenceBehind(int chunk, int bucket) {
+    private byte @Nullable [] nextFence(int chunk, int bucket) {
         if (bucket + 1 < chunks[chunk].fences.length) {
             return chunks[chunk].fences[bucket + 1];
         }
@@ -144,7 +144,7 @@ final class KeyCounts {
      * @param keySpace the keys after the changes, from which split points are chosen
      * @param batch receives the updated counts
      */
-    KeyCounts after(List<Change> changes, KeySpace keySpace, BatchBuffer batch) {
+    KeyCounts withChanges(List<Change> changes, KeySpace keySpace, BatchBuffer batch) {
         List<Chunk> result = new ArrayList<>(chunks.length + 1);
         int next = 0;
         for (int c = 0; c < chunks.length; c++) {
@@ -156,7 +156,7 @@ final class KeyCounts {
             if (from == next) {
                 result.add(chunks[c]);
             } else {
-                new ChunkChange(chunks[c], end, keySpace, batch).apply(changes.subList(from, next), c == 0, result);
+                new ChunkUpdater(chunks[c], end, keySpace, batch).apply(changes.subList(from, next), c == 0, result);
             }
         }
         return new KeyCounts(result);
@@ -228,7 +228,7 @@ final class KeyCounts {
     }
 
     /** Applies count changes to one chunk of buckets, which may remove or split the chunk. */
-    private static final class ChunkChange {
+    private static final class ChunkUpdater {
         private final Chunk chunk;
         private final byte @Nullable [] end;
         private final KeySpace keySpace;
@@ -236,7 +236,7 @@ final class KeyCounts {
         private final List<byte[]> fences = new ArrayList<>();
         private final List<Integer> counts = new ArrayList<>();
 
-        ChunkChange(Chunk chunk, byte @Nullable [] end, KeySpace keySpace, BatchBuffer batch) {
+        ChunkUpdater(Chunk chunk, byte @Nullable [] end, KeySpace keySpace, BatchBuffer batch) {
             this.chunk = chunk;
             this.end = end;
             this.keySpace = keySpace;
@@ -255,7 +255,7 @@ final class KeyCounts {
             for (int i = 0; i < size; i++) {
                 boolean isFirstOfAll = isFirst && i == 0;
                 if (!touched[i]) {
-                    keep(chunk.fences[i], changed[i]);
+                    addBucket(chunk.fences[i], changed[i]);
                 } else if (changed[i] > MAX_BUCKET) {
                     split(chunk.fences[i], i + 1 < size ? chunk.fences[i + 1] : end);
                 } else if (changed[i] == 0 && !isFirstOfAll) {
@@ -266,7 +266,7 @@ final class KeyCounts {
                     counts.set(last, counts.get(last) + changed[i]);
                     write(fences.get(last), counts.get(last));
                 } else {
-                    keep(chunk.fences[i], changed[i]);
+                    addBucket(chunk.fences[i], changed[i]);
                     write(chunk.fences[i], changed[i]);
                 }
             }
@@ -280,7 +280,7 @@ final class KeyCounts {
             int[] count = {0};
             keySpace.scan(KeyRange.between(from, to), 0, false, version -> {
                 if (count[0] == NEW_BUCKET) {
-                    keep(fence[0], count[0]);
+                    addBucket(fence[0], count[0]);
                     write(fence[0], count[0]);
                     fence[0] = version.key();
                     count[0] = 0;
@@ -288,11 +288,11 @@ final class KeyCounts {
                 count[0]++;
                 return true;
             });
-            keep(fence[0], count[0]);
+            addBucket(fence[0], count[0]);
             write(fence[0], count[0]);
         }
 
-        private void keep(byte[] fence, int count) {
+        private void addBucket(byte[] fence, int count) {
             fences.add(fence);
             counts.add(count);
         }
@@ -300,16 +300,16 @@ final class KeyCounts {
         private void write(byte[] fence, int count) {
             byte[] value = new byte[4];
             Records.putInt(value, 0, count);
-            byte[] key = record(fence);
+            byte[] key = recordKey(fence);
             batch.put(Family.COUNT, key, value);
         }
 
         private void remove(byte[] fence) {
-            byte[] key = record(fence);
+            byte[] key = recordKey(fence);
             batch.delete(Family.COUNT, key, key.length);
         }
 
-        private static byte[] record(byte[] fence) {
+        private static byte[] recordKey(byte[] fence) {
             byte[] key = new byte[fence.length + 1];
             key[0] = FENCE_PREFIX;
             System.arraycopy(fence, 0, key, 1, fence.length);

@@ -16,7 +16,7 @@ public interface KeySpace {
     long compactedRevision();
 
     /** Returns the revisions that a restore has skipped, which cannot be read. */
-    SkippedRevisions skipped();
+    SkippedRevisions skippedRevisions();
 
     /** Finds a key's version. Returns false if the key did not exist. */
     boolean get(byte[] key, long at, boolean withValue, StoredVersion found);

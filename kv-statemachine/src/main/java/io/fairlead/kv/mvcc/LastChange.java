@@ -30,7 +30,7 @@ public final class LastChange {
         LastChange search = new LastChange(view);
         for (KeyRange range : ranges) {
             if (!range.isEmpty() && !search.isDone()) {
-                search.add(range);
+                search.searchRange(range);
             }
         }
         return search.isDone() ? view.state().revision() : search.last;
@@ -40,45 +40,45 @@ public final class LastChange {
         return records >= MAX_RECORDS || last == view.state().revision();
     }
 
-    private boolean note(long revision) {
+    private boolean recordRevision(long revision) {
         last = Math.max(last, revision);
         records++;
         return !isDone();
     }
 
-    private void add(KeyRange range) {
+    private void searchRange(KeyRange range) {
         ViewReader keys = new ViewReader(view);
         if (range.isSingle()) {
             StoredVersion live = new StoredVersion();
             if (keys.get(range.from(), 0, false, live)) {
-                note(live.modRevision());
+                recordRevision(live.modRevision());
                 return;
             }
         } else {
-            keys.scan(range, 0, false, version -> note(version.modRevision()));
+            keys.scan(range, 0, false, version -> recordRevision(version.modRevision()));
         }
-        note(CompactedDeletions.last(view, range));
-        addDeletions(range);
+        recordRevision(CompactedDeletions.lastDeletionRevision(view, range));
+        searchDeletions(range);
     }
 
     /**
      * Includes deletions in the search. The history index has every deleted version, with the revision of its deletion.
      */
-    private void addDeletions(KeyRange range) {
+    private void searchDeletions(KeyRange range) {
         KvDatabase db = view.database();
         byte[] to = range.to();
         try (BoundedIterator inRange = new BoundedIterator(
-                db, Family.HISTORY, view.readOptions(), to == null ? null : Records.historyFrom(to))) {
+                db, Family.HISTORY, view.readOptions(), to == null ? null : Records.historyLowerBound(to))) {
             RocksIterator history = inRange.get();
-            history.seek(Records.historyFrom(range.from()));
+            history.seek(Records.historyLowerBound(range.from()));
             byte[] previous = null;
-            while (db.isValid(history) && note(Records.getLong(history.value(), 0))) {
+            while (db.isValid(history) && recordRevision(Records.getLong(history.value(), 0))) {
                 byte[] entry = history.key();
-                byte[] key = Records.keyOfHistory(entry, entry.length);
+                byte[] key = Records.userKeyOfHistoryKey(entry, entry.length);
                 // The newest version of a key comes first. A seek costs more than a step, so it skips only long
                 // histories.
                 if (Arrays.equals(key, previous)) {
-                    history.seek(Records.historyBehind(key));
+                    history.seek(Records.historyUpperBound(key));
                 } else {
                     history.next();
                 }

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
- * Writes keys. All changes between two calls of {@link #freeze} form one RocksDB batch, and are visible only through
+ * Writes keys. All changes between two calls of {@link #finishCommit} form one RocksDB batch, and are visible only through
  * this writer until then. The changes between {@link #beginWrite} and {@link #endWrite} share one revision.
  *
  * <p>A large write is flushed to the database in several batches. Readers see none of them until the last is published.
- * After a crash, the partial write is {@linkplain #takeBackUnfinished rolled back}, so that the command can be
+ * After a crash, the partial write is {@linkplain #rollBackUnfinishedWrite rolled back}, so that the command can be
  * replayed.
  *
  * <p><b>Threads:</b> the applier thread only.
@@ -39,19 +39,19 @@ public final class MvccWriter implements KeySpace {
     private static final int ABSENT_CACHE_BYTES = 1 << 20;
 
     /** The number of keys that a range deletion reads and deletes at a time. */
-    private static final int DELETED_AT_ONCE = 1_000;
+    private static final int DELETE_BATCH_SIZE = 1_000;
 
     private final KvDatabase db;
     private final BatchBuffer batch;
     private final NavigableMap<byte[], PendingVersion> pending = new TreeMap<>(Arrays::compareUnsigned);
-    private final Attachments attachments;
-    private final KeyAccount account;
-    private final LatestCache cache;
+    private final LeaseAttachmentListener attachments;
+    private final KeyUsageTracker usageTracker;
+    private final KeyMetadataCache cache;
 
     /** Caches keys that were not found. This cache is separate and small, because most such keys are never created. */
-    private final LatestCache absent = new LatestCache(ABSENT_CACHE_BYTES);
+    private final KeyMetadataCache absent = new KeyMetadataCache(ABSENT_CACHE_BYTES);
 
-    private final HotVersions hot = new HotVersions();
+    private final HotVersionCache hot = new HotVersionCache();
     private final ReadBuffers buffers = new ReadBuffers();
     private final StoredVersion found = new StoredVersion();
     private final byte[] revisionKey = new byte[Records.TOMBSTONE_KEY_BYTES];
@@ -63,9 +63,9 @@ public final class MvccWriter implements KeySpace {
     private long compactedRevision;
     private SkippedRevisions skipped;
     private KeyCounts counts;
-    private ChangeBatch made;
-    private int changes;
-    private boolean alone;
+    private ChangeBatch changeBatch;
+    private int changeCount;
+    private boolean isLargeWrite;
 
     /**
      * The last version read from disk, cached because a conditional write reads its key several times. Cleared when the
@@ -81,31 +81,31 @@ public final class MvccWriter implements KeySpace {
      *
      * @param state the stored revision and applied index
      * @param batch the batch for the next commit, which the unversioned tables share
-     * @param tables the in-memory tables for the first view; see {@link #freeze}
+     * @param tables the in-memory tables for the first view; see {@link #finishCommit}
      */
     public MvccWriter(
             KvDatabase db,
             KvOptions options,
             StoreState state,
             BatchBuffer batch,
-            Attachments attachments,
-            KeyAccount account,
+            LeaseAttachmentListener attachments,
+            KeyUsageTracker usageTracker,
             List<Object> tables) {
         this.db = db;
         this.batch = batch;
         this.attachments = attachments;
-        this.account = account;
-        cache = new LatestCache(options.keyCacheBytes());
+        this.usageTracker = usageTracker;
+        cache = new KeyMetadataCache(options.keyCacheBytes());
         revision = state.revision();
         compactedRevision = state.compactedRevision();
         skipped = state.skipped();
         counts = readCounts();
         committed = new View(db, state, counts, hot, tables);
-        made = new ChangeBatch(revision);
+        changeBatch = new ChangeBatch(revision);
     }
 
     /** Counts further operations in {@code shared}, which outlives this writer when a snapshot is installed. */
-    public void countIn(StoreCounters shared) {
+    public void setCounters(StoreCounters shared) {
         counters = shared;
     }
 
@@ -115,18 +115,18 @@ public final class MvccWriter implements KeySpace {
     }
 
     /** Returns the read view of the last commit. */
-    public View committed() {
+    public View committedView() {
         return committed;
     }
 
-    public boolean hasUncommitted() {
+    public boolean hasUncommittedChanges() {
         return !pending.isEmpty() || revision != committed.state().revision();
     }
 
     /** Returns the latest revision, including the write in progress if it has changed a key. */
     @Override
     public long revision() {
-        return changes > 0 ? revision + 1 : revision;
+        return changeCount > 0 ? revision + 1 : revision;
     }
 
     @Override
@@ -135,28 +135,28 @@ public final class MvccWriter implements KeySpace {
     }
 
     @Override
-    public SkippedRevisions skipped() {
+    public SkippedRevisions skippedRevisions() {
         return skipped;
     }
 
     /** Starts a write, whose changes share one revision. */
     public void beginWrite() {
-        changes = 0;
+        changeCount = 0;
     }
 
     /** Starts a write that may be flushed in several batches. All earlier writes must be committed. */
     public void beginLargeWrite() {
-        changes = 0;
-        alone = true;
+        changeCount = 0;
+        isLargeWrite = true;
     }
 
     /** Ends a write. Returns the revision after it. */
     public long endWrite() {
-        if (changes > 0) {
+        if (changeCount > 0) {
             revision++;
-            changes = 0;
+            changeCount = 0;
         }
-        alone = false;
+        isLargeWrite = false;
         return revision;
     }
 
@@ -165,27 +165,27 @@ public final class MvccWriter implements KeySpace {
         int valueLength = value.size();
         counters.add(StoreCounters.Kind.PUTS, 1);
         counters.add(StoreCounters.Kind.PUT_BYTES, (long) key.length + valueLength);
-        if (account.has(key)) {
+        if (usageTracker.isTracked(key)) {
             long before = get(key, 0, true, found) ? found.valueLength() : -1;
-            account.put(key, value, before);
+            usageTracker.onPut(key, value, before);
         }
         long main = revision + 1;
-        int sub = changes++;
-        PendingVersion change = change(key);
+        int sub = changeCount++;
+        PendingVersion change = pendingVersionOf(key);
         long prevMain = change.isLive() ? change.mod : 0;
         int prevSub = change.isLive() ? change.sub : 0;
         if (change.lease != lease) {
-            attachments.moved(key, change.lease, lease);
+            attachments.onLeaseChanged(key, change.lease, lease);
         }
         long create = change.isLive() ? change.create : main;
         long version = change.isLive() ? change.version + 1 : 1;
-        byte[] keyValue = Records.keyValue(key, create, main, version, value, lease);
-        end(key, change, main, PastVersions.isEntered(version, valueLength));
+        byte[] keyValue = Records.encodeKeyValue(key, create, main, version, value, lease);
+        supersedeVersion(key, change, main, PastVersionReader.shouldIndexPrevious(version, valueLength));
         change.set(keyValue, create, main, sub, version, valueLength, lease);
         Records.revisionKey(revisionKey, main, sub);
         putChange(Records.REVISION_KEY_BYTES, keyValue);
-        made.add(new Change(key, keyValue, main, false, prevMain, prevSub));
-        writeIfMuch();
+        changeBatch.add(new Change(key, keyValue, main, false, prevMain, prevSub));
+        flushIfLarge();
     }
 
     /** Puts a key whose value is a slice of an array. */
@@ -200,17 +200,17 @@ public final class MvccWriter implements KeySpace {
             if (!get(range.from(), 0, false, found)) {
                 return 0;
             }
-            deleteLive(range.from());
+            deleteExistingKeys(range.from());
             return 1;
         }
         long deleted = 0;
-        KeyRange rest = range;
-        List<byte[]> keys = firstKeys(rest);
+        KeyRange remaining = range;
+        List<byte[]> keys = firstKeys(remaining);
         while (!keys.isEmpty()) {
-            deleteLive(keys);
+            deleteExistingKeys(keys);
             deleted += keys.size();
-            rest = rest.behind(keys.get(keys.size() - 1));
-            keys = keys.size() < DELETED_AT_ONCE ? List.of() : firstKeys(rest);
+            remaining = remaining.behind(keys.get(keys.size() - 1));
+            keys = keys.size() < DELETE_BATCH_SIZE ? List.of() : firstKeys(remaining);
         }
         return deleted;
     }
@@ -219,36 +219,36 @@ public final class MvccWriter implements KeySpace {
         List<byte[]> keys = new ArrayList<>();
         scan(range, 0, false, version -> {
             keys.add(version.key());
-            return keys.size() < DELETED_AT_ONCE;
+            return keys.size() < DELETE_BATCH_SIZE;
         });
         return keys;
     }
 
     /** Deletes keys that are live, one change each in the given order. */
-    public void deleteLive(List<byte[]> keys) {
+    public void deleteExistingKeys(List<byte[]> keys) {
         for (byte[] key : keys) {
-            deleteLive(key);
+            deleteExistingKeys(key);
         }
     }
 
-    private void deleteLive(byte[] key) {
-        if (account.has(key) && get(key, 0, true, found)) {
-            account.deleted(key, found.valueLength());
+    private void deleteExistingKeys(byte[] key) {
+        if (usageTracker.isTracked(key) && get(key, 0, true, found)) {
+            usageTracker.onDelete(key, found.valueLength());
         }
         long main = revision + 1;
-        int sub = changes++;
-        PendingVersion change = change(key);
-        end(key, change, main, true);
+        int sub = changeCount++;
+        PendingVersion change = pendingVersionOf(key);
+        supersedeVersion(key, change, main, true);
         if (change.lease != 0) {
-            attachments.moved(key, change.lease, 0);
+            attachments.onLeaseChanged(key, change.lease, 0);
         }
         Records.revisionKey(revisionKey, main, sub);
         revisionKey[Records.REVISION_KEY_BYTES] = 't';
-        byte[] tombstone = Records.keyValue(key, 0, 0, 0, ByteString.EMPTY, 0);
+        byte[] tombstone = Records.encodeKeyValue(key, 0, 0, 0, ByteString.EMPTY, 0);
         putChange(Records.TOMBSTONE_KEY_BYTES, tombstone);
-        made.add(new Change(key, tombstone, main, true, change.mod, change.sub));
+        changeBatch.add(new Change(key, tombstone, main, true, change.mod, change.sub));
         change.delete();
-        writeIfMuch();
+        flushIfLarge();
     }
 
     /**
@@ -258,32 +258,36 @@ public final class MvccWriter implements KeySpace {
      * @param keyValue the serialized {@code mvccpb.KeyValue}; the store keeps the array
      * @return the key's lease; 0 for none
      */
-    public long adopt(Revision made, boolean isDeletion, byte[] keyValue) {
-        StoredVersion adopted = new StoredVersion();
-        adopted.read(keyValue, 0, keyValue.length, made.sub(), false);
-        byte[] key = adopted.key();
-        PendingVersion change = change(key);
-        end(key, change, made.main(), isDeletion || PastVersions.isEntered(adopted.version(), adopted.valueLength()));
-        if (change.lease != adopted.lease()) {
-            attachments.moved(key, change.lease, adopted.lease());
+    public long importChange(Revision original, boolean isDeletion, byte[] keyValue) {
+        StoredVersion imported = new StoredVersion();
+        imported.read(keyValue, 0, keyValue.length, original.sub(), false);
+        byte[] key = imported.key();
+        PendingVersion change = pendingVersionOf(key);
+        supersedeVersion(
+                key,
+                change,
+                original.main(),
+                isDeletion || PastVersionReader.shouldIndexPrevious(imported.version(), imported.valueLength()));
+        if (change.lease != imported.lease()) {
+            attachments.onLeaseChanged(key, change.lease, imported.lease());
         }
-        Records.revisionKey(revisionKey, made.main(), made.sub());
+        Records.revisionKey(revisionKey, original.main(), original.sub());
         if (isDeletion) {
             revisionKey[Records.REVISION_KEY_BYTES] = 't';
             change.delete();
         } else {
             change.set(
                     keyValue,
-                    adopted.createRevision(),
-                    made.main(),
-                    made.sub(),
-                    adopted.version(),
-                    adopted.valueLength(),
-                    adopted.lease());
+                    imported.createRevision(),
+                    original.main(),
+                    original.sub(),
+                    imported.version(),
+                    imported.valueLength(),
+                    imported.lease());
         }
         putChange(isDeletion ? Records.TOMBSTONE_KEY_BYTES : Records.REVISION_KEY_BYTES, keyValue);
-        revision = made.main();
-        return adopted.lease();
+        revision = original.main();
+        return imported.lease();
     }
 
     /** Advances to at least the given revision during a restore, where the backup may have no record of it. */
@@ -295,7 +299,7 @@ public final class MvccWriter implements KeySpace {
     public void advanceTo(long target) {
         if (target > revision) {
             revision = target;
-            made.skipTo(revision);
+            changeBatch.skipTo(revision);
         }
     }
 
@@ -303,38 +307,38 @@ public final class MvccWriter implements KeySpace {
      * Skips the next {@code count} revisions permanently. This extends a provisional range of skipped revisions, and
      * replaces any other.
      */
-    public void skip(long count, boolean isProvisional) {
+    public void skipRevisions(long count, boolean isProvisional) {
         if (count > 0) {
             skipped = new SkippedRevisions(
                     skipped.isProvisional() ? skipped.after() : revision, revision + count, isProvisional);
             revision += count;
-            made.skipTo(revision);
+            changeBatch.skipTo(revision);
         }
     }
 
     /**
      * Flushes a large write to the database when its batch is full. Readers do not see the changes until the commit.
      */
-    private void writeIfMuch() {
-        if (alone && (batch.sizeBytes() > MAX_BATCH_BYTES || pending.size() > MAX_PENDING)) {
-            writeNow();
+    private void flushIfLarge() {
+        if (isLargeWrite && (batch.sizeBytes() > MAX_BATCH_BYTES || pending.size() > MAX_PENDING)) {
+            flushBatch();
         }
     }
 
-    private void writeNow() {
-        write();
+    private void flushBatch() {
+        writePendingToBatch();
         db.write(batch);
         batch.clear();
         pending.clear();
         lastRead = null;
-        attachments.written();
+        attachments.onBatchWritten();
     }
 
     /**
      * Rolls back a large write that a crash interrupted, by undoing all changes above the stored revision. Changes are
      * undone newest first, each atomically with its record, so another crash during the rollback is safe.
      */
-    public void takeBackUnfinished() {
+    public void rollBackUnfinishedWrite() {
         byte[] reached = Records.revisionKey(revision + 1, 0);
         StoredVersion change = new StoredVersion();
         boolean any = false;
@@ -347,31 +351,34 @@ public final class MvccWriter implements KeySpace {
                 any = true;
                 byte[] value = changed.value();
                 change.read(value, 0, value.length - Records.TRAILER_BYTES, 0, false);
-                takeBack(change.key(), Records.endedMain(value, value.length), Records.endedSub(value, value.length));
+                restorePreviousVersion(
+                        change.key(),
+                        Records.previousRevision(value, value.length),
+                        Records.previousSubRevision(value, value.length));
                 batch.delete(Family.REV, record, record.length);
                 if (batch.sizeBytes() > MAX_BATCH_BYTES || pending.size() > MAX_PENDING) {
-                    writeNow();
+                    flushBatch();
                 }
             }
         }
         if (any) {
-            writeNow();
+            flushBatch();
             committed.release();
             committed = new View(db, committed.state(), counts, hot, committed.tables());
         }
     }
 
     /** Makes the version at {@code main.sub} the key's latest again, or deletes the key if {@code main} is 0. */
-    private void takeBack(byte[] key, long main, int sub) {
-        PendingVersion now = change(key);
-        long lease = now.lease;
+    private void restorePreviousVersion(byte[] key, long main, int sub) {
+        PendingVersion current = pendingVersionOf(key);
+        long lease = current.lease;
         if (main == 0) {
-            now.delete();
+            current.delete();
         } else {
             byte[] historyKey = Records.historyKey(key, main, sub);
             batch.delete(Family.HISTORY, historyKey, historyKey.length);
-            buffers.change(db, null, main, sub, found);
-            now.set(
+            buffers.readChange(db, null, main, sub, found);
+            current.set(
                     found.toBytes(),
                     found.createRevision(),
                     main,
@@ -380,8 +387,8 @@ public final class MvccWriter implements KeySpace {
                     found.valueLength(),
                     found.lease());
         }
-        if (lease != now.lease) {
-            attachments.moved(key, lease, now.lease);
+        if (lease != current.lease) {
+            attachments.onLeaseChanged(key, lease, current.lease);
         }
     }
 
@@ -389,10 +396,11 @@ public final class MvccWriter implements KeySpace {
      * Links the next change record to the key's current version, if any, and adds that version to the history index if
      * requested.
      */
-    private void end(byte[] key, PendingVersion ended, long endMain, boolean isEntered) {
-        Records.trailer(trailer, ended.isLive() ? ended.mod : 0, ended.isLive() ? ended.sub : 0, isEntered);
-        if (ended.isLive() && isEntered) {
-            batch.put(Family.HISTORY, Records.historyKey(key, ended.mod, ended.sub), Records.longValue(endMain));
+    private void supersedeVersion(byte[] key, PendingVersion previous, long endMain, boolean isIndexed) {
+        Records.writeTrailer(
+                trailer, previous.isLive() ? previous.mod : 0, previous.isLive() ? previous.sub : 0, isIndexed);
+        if (previous.isLive() && isIndexed) {
+            batch.put(Family.HISTORY, Records.historyKey(key, previous.mod, previous.sub), Records.encodeLong(endMain));
         }
     }
 
@@ -403,24 +411,29 @@ public final class MvccWriter implements KeySpace {
     }
 
     /** Returns the pending state of a key, initialized from its committed version on first use. */
-    private PendingVersion change(byte[] key) {
+    private PendingVersion pendingVersionOf(byte[] key) {
         return pending.computeIfAbsent(key, this::committedVersion);
     }
 
     private PendingVersion committedVersion(byte[] key) {
-        LatestCache.Name name = cache.nameOf(key);
-        if (cache.find(name)) {
+        KeyMetadataCache.KeyHash keyHash = cache.hashOf(key);
+        if (cache.find(keyHash)) {
             return new PendingVersion(
-                    name, cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
+                    keyHash, cache.createRevision(), cache.modRevision(), cache.version(), cache.subRevision(), 0);
         }
-        if (absent.find(name)) {
-            return new PendingVersion(name);
+        if (absent.find(keyHash)) {
+            return new PendingVersion(keyHash);
         }
-        if (buffers.hot(hot, key, Long.MAX_VALUE, found) || readStored(key, false, found)) {
+        if (buffers.readCached(hot, key, Long.MAX_VALUE, found) || readStored(key, false, found)) {
             return new PendingVersion(
-                    name, found.createRevision(), found.modRevision(), found.version(), found.sub(), found.lease());
+                    keyHash,
+                    found.createRevision(),
+                    found.modRevision(),
+                    found.version(),
+                    found.subRevision(),
+                    found.lease());
         }
-        return new PendingVersion(name);
+        return new PendingVersion(keyHash);
     }
 
     /** Makes everything before a revision unreadable. */
@@ -428,15 +441,15 @@ public final class MvccWriter implements KeySpace {
         compactedRevision = newCompactedRevision;
     }
 
-    /** Returns and clears the key changes since the last call. Call this method right after {@link #freeze}. */
+    /** Returns and clears the key changes since the last call. Call this method right after {@link #finishCommit}. */
     public ChangeBatch takeChanges() {
-        ChangeBatch taken = made;
-        made = new ChangeBatch(revision);
+        ChangeBatch taken = changeBatch;
+        changeBatch = new ChangeBatch(revision);
         return taken;
     }
 
     /** Adds the latest versions and key counts to the batch, and updates the caches. */
-    public void write() {
+    public void writePendingToBatch() {
         List<KeyCounts.Change> counted = new ArrayList<>();
         for (var entry : pending.entrySet()) {
             PendingVersion change = entry.getValue();
@@ -445,21 +458,21 @@ public final class MvccWriter implements KeySpace {
             }
         }
         if (!counted.isEmpty()) {
-            counts = counts.after(counted, this, batch);
+            counts = counts.withChanges(counted, this, batch);
         }
         for (var entry : pending.entrySet()) {
             PendingVersion change = entry.getValue();
             change.writeTo(batch, entry.getKey());
-            absent.remove(change.name);
+            absent.remove(change.keyHash);
             if (change.isLive()) {
                 hot.put(entry.getKey(), change.bytes(), change.sub);
             } else {
                 hot.remove(entry.getKey());
             }
             if (change.isLive() && change.lease == 0) {
-                cache.put(change.name, change.create, change.mod, change.version, change.sub);
+                cache.put(change.keyHash, change.create, change.mod, change.version, change.sub);
             } else {
-                cache.remove(change.name); // The cache cannot store a lease ID, which the next change needs.
+                cache.remove(change.keyHash); // The cache cannot store a lease ID, which the next change needs.
             }
         }
     }
@@ -470,7 +483,7 @@ public final class MvccWriter implements KeySpace {
      * @param tables the current state of the in-memory tables
      * @return the new view, which the caller must publish
      */
-    public View freeze(StoreState state, List<Object> tables) {
+    public View finishCommit(StoreState state, List<Object> tables) {
         pending.clear();
         lastRead = null;
         buffers.trim();
@@ -481,23 +494,23 @@ public final class MvccWriter implements KeySpace {
     @Override
     public boolean get(byte[] key, long at, boolean withValue, StoredVersion target) {
         if (at > 0) {
-            return past().get(key, at, withValue, target);
+            return committedReader().get(key, at, withValue, target);
         }
         PendingVersion change = pending.get(key);
         if (change != null) {
             return change.read(target);
         }
-        if (buffers.hot(hot, key, Long.MAX_VALUE, target)) {
+        if (buffers.readCached(hot, key, Long.MAX_VALUE, target)) {
             return true;
         }
-        LatestCache.Name name = cache.nameOf(key);
-        if (absent.find(name)) {
+        KeyMetadataCache.KeyHash keyHash = cache.hashOf(key);
+        if (absent.find(keyHash)) {
             return false;
         }
         if (readStored(key, withValue, target)) {
             return true;
         }
-        absent.putAbsent(name); // Missing keys are often created or polled next.
+        absent.putAbsent(keyHash); // Missing keys are often created or polled next.
         return false;
     }
 
@@ -509,9 +522,9 @@ public final class MvccWriter implements KeySpace {
                 return true;
             }
         }
-        boolean isLive = buffers.latest(db, null, key, withValue, target);
-        if (isLive && !target.isValueElsewhere() && target.valueLength() <= Records.MAX_INLINE_VALUE_BYTES) {
-            lastRead = new LastRead(target.toBytes(), target.sub());
+        boolean isLive = buffers.readLatestVersion(db, null, key, withValue, target);
+        if (isLive && !target.isValueOmitted() && target.valueLength() <= Records.MAX_INLINE_VALUE_BYTES) {
+            lastRead = new LastRead(target.toBytes(), target.subRevision());
         }
         return isLive;
     }
@@ -522,14 +535,14 @@ public final class MvccWriter implements KeySpace {
             return;
         }
         if (at > 0) {
-            past().scan(range, at, withValues, visitor);
+            committedReader().scan(range, at, withValues, visitor);
             return;
         }
-        Iterator<Map.Entry<byte[], PendingVersion>> mine =
-                pendingIn(range).entrySet().iterator();
+        Iterator<Map.Entry<byte[], PendingVersion>> pendingEntries =
+                pendingChangesIn(range).entrySet().iterator();
         StoredVersion stored = new StoredVersion();
         StoredVersion changed = new StoredVersion();
-        Map.Entry<byte[], PendingVersion> next = mine.hasNext() ? mine.next() : null;
+        Map.Entry<byte[], PendingVersion> next = pendingEntries.hasNext() ? pendingEntries.next() : null;
         try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, null, range.to())) {
             RocksIterator keys = inRange.get();
             keys.seek(range.from());
@@ -544,7 +557,7 @@ public final class MvccWriter implements KeySpace {
                     if (change.read(changed) && !visitor.visit(changed)) {
                         return;
                     }
-                    next = mine.hasNext() ? mine.next() : null;
+                    next = pendingEntries.hasNext() ? pendingEntries.next() : null;
                 }
                 if (order <= 0) {
                     keys.next();
@@ -558,23 +571,23 @@ public final class MvccWriter implements KeySpace {
         if (!db.isValid(keys)) {
             return false;
         }
-        buffers.latest(db, null, keys, withValues, stored);
-        return stored.isInside(range);
+        buffers.readLatestVersion(db, null, keys, withValues, stored);
+        return stored.isBeforeEndOf(range);
     }
 
     @Override
     public long count(KeyRange range, long at) {
         if (at > 0 || range.isEmpty()) {
-            return past().count(range, at);
+            return committedReader().count(range, at);
         }
         long count = counts.count(range, (from, to) -> ViewReader.countKeys(db, null, from, to));
-        for (PendingVersion change : pendingIn(range).values()) {
+        for (PendingVersion change : pendingChangesIn(range).values()) {
             count += (change.isLive() ? 1 : 0) - (change.inDatabase ? 1 : 0);
         }
         return count;
     }
 
-    private NavigableMap<byte[], PendingVersion> pendingIn(KeyRange range) {
+    private NavigableMap<byte[], PendingVersion> pendingChangesIn(KeyRange range) {
         byte[] to = range.to();
         return to == null ? pending.tailMap(range.from(), true) : pending.subMap(range.from(), true, to, false);
     }
@@ -582,7 +595,7 @@ public final class MvccWriter implements KeySpace {
     /**
      * Returns a reader of the committed state. Before reading a past revision, the caller must commit pending changes.
      */
-    private ViewReader past() {
+    private ViewReader committedReader() {
         return new ViewReader(committed);
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingVersion {
     private static final byte[] NOTHING = {};
 
-    final LatestCache.Name name;
+    final KeyMetadataCache.KeyHash keyHash;
     final boolean inDatabase;
     long create;
     long mod;
@@ -25,14 +25,14 @@ final class PendingVersion {
     private int valueLength;
 
     /** Creates the state of a key that does not exist in the database. */
-    PendingVersion(LatestCache.Name name) {
-        this.name = name;
+    PendingVersion(KeyMetadataCache.KeyHash keyHash) {
+        this.keyHash = keyHash;
         inDatabase = false;
     }
 
     /** Creates the state of an existing key from its committed version. */
-    PendingVersion(LatestCache.Name name, long create, long mod, long version, int sub, long lease) {
-        this.name = name;
+    PendingVersion(KeyMetadataCache.KeyHash keyHash, long create, long mod, long version, int sub, long lease) {
+        this.keyHash = keyHash;
         this.create = create;
         this.mod = mod;
         this.version = version;
@@ -96,7 +96,7 @@ final class PendingVersion {
         Records.putInt(header, 0, sub);
         if (valueLength > Records.MAX_INLINE_VALUE_BYTES) {
             header[4] = Records.VALUE_ELSEWHERE;
-            bytes = Records.keyValue(key, create, mod, version, ByteString.EMPTY, lease);
+            bytes = Records.encodeKeyValue(key, create, mod, version, ByteString.EMPTY, lease);
         }
         batch.putHeader(Family.KEY, key, key.length, header.length + bytes.length);
         batch.append(header, 0, header.length);

@@ -32,24 +32,25 @@ public final class RangeQuery {
         if (revision > keySpace.revision()) {
             return Optional.of(KvError.FUTURE_REVISION);
         }
-        return revision < keySpace.compactedRevision() || keySpace.skipped().contains(revision)
+        return revision < keySpace.compactedRevision()
+                        || keySpace.skippedRevisions().contains(revision)
                 ? Optional.of(KvError.COMPACTED)
                 : Optional.empty();
     }
 
     /** Executes a validated range request, and writes the response without its header. */
-    public static void answer(KeySpace keySpace, RangeRequest request, ProtoWriter out) {
+    public static void execute(KeySpace keySpace, RangeRequest request, ProtoWriter out) {
         KeyRange range = KeyRange.of(
                 request.getKey().toByteArray(), request.getRangeEnd().toByteArray());
         long at = Math.max(request.getRevision(), 0);
         if (request.getCountOnly()) {
-            out.int64(COUNT, countOnly(keySpace, range, at));
+            out.writeInt64(COUNT, countOnly(keySpace, range, at));
         } else if (range.isSingle()) {
-            single(keySpace, range, at, request, out);
-        } else if (isInOrder(request)) {
-            inOrder(keySpace, range, at, request, out);
+            writeSingleKey(keySpace, range, at, request, out);
+        } else if (isPlainScan(request)) {
+            writeInKeyOrder(keySpace, range, at, request, out);
         } else {
-            sorted(keySpace, range, at, request, out);
+            writeSorted(keySpace, range, at, request, out);
         }
     }
 
@@ -60,21 +61,22 @@ public final class RangeQuery {
         return keySpace.count(range, at);
     }
 
-    private static void single(KeySpace keySpace, KeyRange range, long at, RangeRequest request, ProtoWriter out) {
+    private static void writeSingleKey(
+            KeySpace keySpace, KeyRange range, long at, RangeRequest request, ProtoWriter out) {
         StoredVersion version = new StoredVersion();
         boolean withValue = !request.getKeysOnly();
         if (!keySpace.get(range.from(), at, withValue, version)) {
             return;
         }
-        if (passes(version, request)) {
+        if (matchesFilters(version, request)) {
             out.reserve(ProtoWriter.messageSize(KVS, version.size(withValue)) + ProtoWriter.int64Size(COUNT, 1));
             version.writeTo(out, KVS, withValue);
         }
-        out.int64(COUNT, 1);
+        out.writeInt64(COUNT, 1);
     }
 
     /** Returns whether a request has no filter and is in ascending key order, so that it needs no sorting. */
-    static boolean isInOrder(RangeRequest request) {
+    static boolean isPlainScan(RangeRequest request) {
         return !hasFilter(request)
                 && request.getSortTarget() == SortTarget.KEY
                 && request.getSortOrder() != SortOrder.DESCEND;
@@ -87,22 +89,23 @@ public final class RangeQuery {
                 || request.getMaxCreateRevision() != 0;
     }
 
-    private static void inOrder(KeySpace keySpace, KeyRange range, long at, RangeRequest request, ProtoWriter out) {
-        long all = firstKeys(keySpace, range, at, request, Integer.MAX_VALUE, out);
-        out.int64(COUNT, all < 0 ? keySpace.count(range, at) : all);
+    private static void writeInKeyOrder(
+            KeySpace keySpace, KeyRange range, long at, RangeRequest request, ProtoWriter out) {
+        long all = writeFirstKeys(keySpace, range, at, request, Integer.MAX_VALUE, out);
+        out.writeInt64(COUNT, all < 0 ? keySpace.count(range, at) : all);
     }
 
     /**
      * Writes keys in order until the response reaches {@code maxBytes}. Sets the {@code more} field, but not the count.
      */
-    public static void page(KeySpace keySpace, RangeRequest request, int maxBytes, ProtoWriter out) {
+    public static void writePage(KeySpace keySpace, RangeRequest request, int maxBytes, ProtoWriter out) {
         KeyRange range = KeyRange.of(
                 request.getKey().toByteArray(), request.getRangeEnd().toByteArray());
-        firstKeys(keySpace, range, Math.max(request.getRevision(), 0), request, maxBytes, out);
+        writeFirstKeys(keySpace, range, Math.max(request.getRevision(), 0), request, maxBytes, out);
     }
 
     /** Writes the first keys of a range. Returns their number if the whole range was written, otherwise -1. */
-    private static long firstKeys(
+    private static long writeFirstKeys(
             KeySpace keySpace, KeyRange range, long at, RangeRequest request, int maxBytes, ProtoWriter out) {
         long limit = request.getLimit();
         boolean withValues = !request.getKeysOnly();
@@ -117,14 +120,14 @@ public final class RangeQuery {
             written[0]++;
             return !out.hasOverflowed();
         });
-        out.bool(MORE, more[0]);
+        out.writeBool(MORE, more[0]);
         return more[0] ? -1 : written[0];
     }
 
-    private static void sorted(KeySpace keySpace, KeyRange range, long at, RangeRequest request, ProtoWriter out) {
+    private static void writeSorted(KeySpace keySpace, KeyRange range, long at, RangeRequest request, ProtoWriter out) {
         SortedKeys keys = new SortedKeys(request, out.maxBytes());
         if (!keys.read(keySpace, range, at, version -> 0)) {
-            out.overflow();
+            out.markOverflowed();
             return;
         }
         StoredVersion version = new StoredVersion();
@@ -133,11 +136,11 @@ public final class RangeQuery {
             keySpace.get(keys.key(i), at, withValues, version);
             version.writeTo(out, KVS, withValues);
         }
-        out.bool(MORE, keys.hasMore());
-        out.int64(COUNT, keys.count());
+        out.writeBool(MORE, keys.hasMore());
+        out.writeInt64(COUNT, keys.count());
     }
 
-    static boolean passes(StoredVersion version, RangeRequest request) {
+    static boolean matchesFilters(StoredVersion version, RangeRequest request) {
         return isAtLeast(version.modRevision(), request.getMinModRevision())
                 && isAtMost(version.modRevision(), request.getMaxModRevision())
                 && isAtLeast(version.createRevision(), request.getMinCreateRevision())

@@ -41,14 +41,14 @@ final class Records {
     static final int HISTORY_SUFFIX_BYTES = 14;
 
     /** Set in a trailer's sub-revision if the previous version is not in the history index. */
-    private static final int NOT_ENTERED = Integer.MIN_VALUE;
+    private static final int NOT_INDEXED = Integer.MIN_VALUE;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final byte ESCAPE = 0;
     private static final byte ESCAPED_ZERO = (byte) 0xFF;
     private static final byte TERMINATOR = 1;
-    private static final byte BEHIND_TERMINATOR = 2;
+    private static final byte AFTER_TERMINATOR = 2;
 
     private Records() {}
 
@@ -64,23 +64,23 @@ final class Records {
         return key;
     }
 
-    static void trailer(byte[] target, long endedMain, int endedSub, boolean isEntered) {
-        putLong(target, 0, endedMain);
-        putInt(target, 8, isEntered || endedMain == 0 ? endedSub : endedSub | NOT_ENTERED);
+    static void writeTrailer(byte[] target, long previousRevision, int previousSubRevision, boolean isIndexed) {
+        putLong(target, 0, previousRevision);
+        putInt(target, 8, isIndexed || previousRevision == 0 ? previousSubRevision : previousSubRevision | NOT_INDEXED);
     }
 
     /** Returns the revision of the version that a change replaced or deleted; 0 if the key did not exist. */
-    static long endedMain(byte[] change, int length) {
+    static long previousRevision(byte[] change, int length) {
         return getLong(change, length - TRAILER_BYTES);
     }
 
-    static int endedSub(byte[] change, int length) {
-        return getInt(change, length - Integer.BYTES) & ~NOT_ENTERED;
+    static int previousSubRevision(byte[] change, int length) {
+        return getInt(change, length - Integer.BYTES) & ~NOT_INDEXED;
     }
 
     /** Returns whether the version that a change replaced or deleted is in the history index. */
-    static boolean isEndedEntered(byte[] change, int length) {
-        return (getInt(change, length - Integer.BYTES) & NOT_ENTERED) == 0;
+    static boolean isPreviousIndexed(byte[] change, int length) {
+        return (getInt(change, length - Integer.BYTES) & NOT_INDEXED) == 0;
     }
 
     /** Returns the history index key of a version. Newer versions of a key sort first. */
@@ -95,20 +95,20 @@ final class Records {
     }
 
     /** Returns a lower bound for the history entries of {@code key} and all greater keys. */
-    static byte[] historyFrom(byte[] key) {
+    static byte[] historyLowerBound(byte[] key) {
         return escape(key, 0);
     }
 
     /** Returns a bound that sorts after the history entries of {@code key}, and before those of all greater keys. */
-    static byte[] historyBehind(byte[] key) {
+    static byte[] historyUpperBound(byte[] key) {
         byte[] escaped = escape(key, 2);
         escaped[escaped.length - 2] = ESCAPE;
-        escaped[escaped.length - 1] = BEHIND_TERMINATOR;
+        escaped[escaped.length - 1] = AFTER_TERMINATOR;
         return escaped;
     }
 
     /** Extracts the user key from a history index key. */
-    static byte[] keyOfHistory(byte[] historyKey, int length) {
+    static byte[] userKeyOfHistoryKey(byte[] historyKey, int length) {
         int escapedLength = length - HISTORY_SUFFIX_BYTES;
         byte[] key = new byte[escapedLength];
         int size = 0;
@@ -121,32 +121,32 @@ final class Records {
         return size == escapedLength ? key : Arrays.copyOf(key, size);
     }
 
-    static long mainOfHistory(byte[] historyKey, int length) {
+    static long mainRevisionOfHistoryKey(byte[] historyKey, int length) {
         return ~getLong(historyKey, length - 12);
     }
 
-    static int subOfHistory(byte[] historyKey, int length) {
+    static int subRevisionOfHistoryKey(byte[] historyKey, int length) {
         return ~getInt(historyKey, length - 4);
     }
 
     /** Serializes an {@code mvccpb.KeyValue}. */
-    static byte[] keyValue(byte[] key, long create, long mod, long version, ByteString value, long lease) {
+    static byte[] encodeKeyValue(byte[] key, long create, long mod, long version, ByteString value, long lease) {
         ProtoWriter out = new ProtoWriter(ProtoWriter.bytesSize(StoredVersion.KEY_FIELD, key.length)
                 + ProtoWriter.int64Size(StoredVersion.CREATE_FIELD, create)
                 + ProtoWriter.int64Size(StoredVersion.MOD_FIELD, mod)
                 + ProtoWriter.int64Size(StoredVersion.VERSION_FIELD, version)
                 + ProtoWriter.bytesSize(StoredVersion.VALUE_FIELD, value.size())
                 + ProtoWriter.int64Size(StoredVersion.LEASE_FIELD, lease));
-        out.bytes(StoredVersion.KEY_FIELD, key);
-        out.int64(StoredVersion.CREATE_FIELD, create);
-        out.int64(StoredVersion.MOD_FIELD, mod);
-        out.int64(StoredVersion.VERSION_FIELD, version);
-        out.bytes(StoredVersion.VALUE_FIELD, value);
-        out.int64(StoredVersion.LEASE_FIELD, lease);
+        out.writeBytes(StoredVersion.KEY_FIELD, key);
+        out.writeInt64(StoredVersion.CREATE_FIELD, create);
+        out.writeInt64(StoredVersion.MOD_FIELD, mod);
+        out.writeInt64(StoredVersion.VERSION_FIELD, version);
+        out.writeBytes(StoredVersion.VALUE_FIELD, value);
+        out.writeInt64(StoredVersion.LEASE_FIELD, lease);
         return out.finish();
     }
 
-    static byte[] longValue(long value) {
+    static byte[] encodeLong(long value) {
         byte[] bytes = new byte[8];
         putLong(bytes, 0, value);
         return bytes;
@@ -169,14 +169,14 @@ final class Records {
     }
 
     /** Replaces each zero byte by 00 FF, so that a terminator of 00 01 sorts before every continuation of the key. */
-    private static byte[] escape(byte[] key, int room) {
+    private static byte[] escape(byte[] key, int suffixBytes) {
         int zeros = 0;
         for (byte b : key) {
             if (b == ESCAPE) {
                 zeros++;
             }
         }
-        byte[] escaped = new byte[key.length + zeros + room];
+        byte[] escaped = new byte[key.length + zeros + suffixBytes];
         if (zeros == 0) {
             System.arraycopy(key, 0, escaped, 0, key.length);
             return escaped;

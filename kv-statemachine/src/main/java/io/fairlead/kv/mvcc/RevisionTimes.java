@@ -20,9 +20,9 @@ public final class RevisionTimes {
     public static final long UNKNOWN = 0;
 
     private static final byte[] PREFIX = "time/".getBytes(StandardCharsets.US_ASCII);
-    private static final long APART_MILLIS = 1_000;
+    private static final long MARK_INTERVAL_MILLIS = 1_000;
     /** A clock that moves back by more than this was corrected. A smaller step back is skew between members. */
-    private static final long WRONG_MILLIS = 60_000;
+    private static final long MAX_CLOCK_SKEW_MILLIS = 60_000;
 
     private static final int LINEAR_MARKS = 3_600;
 
@@ -44,16 +44,17 @@ public final class RevisionTimes {
      * Records the time of a command's first revision, at most once per second. Does nothing if {@code clockMillis} is
      * {@link #UNKNOWN}.
      */
-    public void made(long revision, long clockMillis) {
+    public void recordTime(long revision, long clockMillis) {
         if (clockMillis != UNKNOWN
-                && (clockMillis >= newestMillis + APART_MILLIS || clockMillis < newestMillis - WRONG_MILLIS)) {
+                && (clockMillis >= newestMillis + MARK_INTERVAL_MILLIS
+                        || clockMillis < newestMillis - MAX_CLOCK_SKEW_MILLIS)) {
             newestMillis = clockMillis;
-            batch.put(Family.META, key(revision), Records.longValue(clockMillis));
+            batch.put(Family.META, key(revision), Records.encodeLong(clockMillis));
         }
     }
 
     /** Deletes the time marks of compacted revisions, except for the last one at or before {@code end}. */
-    static void forget(KvDatabase db, BatchBuffer batch, long from, long end) {
+    static void deleteCompactedMarks(KvDatabase db, BatchBuffer batch, long from, long end) {
         try (RocksIterator records = db.iterator(Family.META, null)) {
             Mark last = markAt(db, records, end);
             if (last == null) {
@@ -94,7 +95,7 @@ public final class RevisionTimes {
                 }
                 later = mark.revision;
                 records.prev();
-                mark = mark(db, records);
+                mark = readMark(db, records);
             }
             long before = 0;
             while (later - before > 1) {
@@ -113,10 +114,10 @@ public final class RevisionTimes {
     /** The last mark at or before a revision; null if there is none. */
     private static @Nullable Mark markAt(KvDatabase db, RocksIterator records, long revision) {
         records.seekForPrev(key(revision));
-        return mark(db, records);
+        return readMark(db, records);
     }
 
-    private static @Nullable Mark mark(KvDatabase db, RocksIterator records) {
+    private static @Nullable Mark readMark(KvDatabase db, RocksIterator records) {
         return db.isValid(records) && isMark(records.key())
                 ? new Mark(revision(records.key()), Records.getLong(records.value(), 0))
                 : null;
@@ -128,7 +129,7 @@ public final class RevisionTimes {
 
     private static byte[] key(long revision) {
         byte[] key = Arrays.copyOf(PREFIX, PREFIX.length + 8);
-        System.arraycopy(Records.longValue(revision), 0, key, PREFIX.length, 8);
+        System.arraycopy(Records.encodeLong(revision), 0, key, PREFIX.length, 8);
         return key;
     }
 

@@ -19,7 +19,7 @@ public record SkippedRevisions(long after, long last, boolean isProvisional) {
     }
 
     /** Returns whether a watcher that starts at this revision may have seen writes that the restore lost. */
-    public boolean misleadFrom(long revision) {
+    public boolean invalidatesWatchFrom(long revision) {
         return after + 1 < revision && revision <= last;
     }
 }

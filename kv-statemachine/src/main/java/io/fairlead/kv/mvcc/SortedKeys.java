@@ -25,7 +25,7 @@ final class SortedKeys {
     private final Comparator<Hit> order;
     private List<Hit> hits = new ArrayList<>();
     private long bytes;
-    private long passed;
+    private long matched;
     private long count;
 
     /** A matching key with the fields by which it can be sorted. */
@@ -75,32 +75,33 @@ final class SortedKeys {
     boolean read(KeySpace keySpace, KeyRange range, long at, ToIntFunction<StoredVersion> size) {
         long limit = request.getLimit();
         // Without an order the limit is applied before sorting: that is what etcd does.
-        boolean cutFirst = limit > 0 && request.getSortOrder() == SortOrder.NONE && !RangeQuery.hasFilter(request);
+        boolean truncatesFirst =
+                limit > 0 && request.getSortOrder() == SortOrder.NONE && !RangeQuery.hasFilter(request);
         keySpace.scan(range, at, byValue, version -> {
             count++;
-            if (RangeQuery.passes(version, request)) {
+            if (RangeQuery.matchesFilters(version, request)) {
                 Hit hit = new Hit(version, byValue, size.applyAsInt(version));
-                passed++;
+                matched++;
                 hits.add(hit);
                 bytes += hit.bytes();
-                if (limit > 0 && !cutFirst && hits.size() / 2 - 50 > limit) {
-                    sortAndCut();
+                if (limit > 0 && !truncatesFirst && hits.size() / 2 - 50 > limit) {
+                    sortAndTruncate();
                 }
             }
-            return bytes <= maxBytes && !(cutFirst && passed > limit);
+            return bytes <= maxBytes && !(truncatesFirst && matched > limit);
         });
         if (bytes > maxBytes) {
             return false;
         }
-        sortAndCut();
-        if (cutFirst && hasMore()) {
+        sortAndTruncate();
+        if (truncatesFirst && hasMore()) {
             count = keySpace.count(range, at);
         }
         return true;
     }
 
     /** Sorts the matches and applies the limit. The sort is stable, so ties stay in key order. */
-    private void sortAndCut() {
+    private void sortAndTruncate() {
         hits.sort(order);
         if (request.getLimit() > 0 && hits.size() > request.getLimit()) {
             hits = new ArrayList<>(hits.subList(0, (int) request.getLimit()));
@@ -113,18 +114,18 @@ final class SortedKeys {
         return hits.size();
     }
 
-    byte[] key(int place) {
-        return hits.get(place).key;
+    byte[] key(int index) {
+        return hits.get(index).key;
     }
 
     /** Returns the serialized size that a key's version has in the response. */
-    int versionSize(int place) {
-        return hits.get(place).size;
+    int versionSize(int index) {
+        return hits.get(index).size;
     }
 
     /** Returns whether there are more keys than the request's limit allows. */
     boolean hasMore() {
-        return request.getLimit() > 0 && passed > request.getLimit();
+        return request.getLimit() > 0 && matched > request.getLimit();
     }
 
     /** Returns the number of keys in the range, ignoring filters and the limit. */

@@ -22,34 +22,34 @@ public final class StoreHash {
     private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
 
     private final KvDatabase db;
-    private final ReadOptions at;
+    private final ReadOptions readOptions;
     private final long revision;
     private final long compacted;
-    private final boolean anythingLive;
+    private final boolean hasLiveKeys;
     private final ViewReader keys;
-    private final BooleanSupplier hasGivenUp;
+    private final BooleanSupplier isCanceled;
 
-    private StoreHash(View view, long revision, BooleanSupplier hasGivenUp) {
-        this.hasGivenUp = hasGivenUp;
+    private StoreHash(View view, long revision, BooleanSupplier isCanceled) {
+        this.isCanceled = isCanceled;
         this.revision = revision;
         db = view.database();
-        at = view.readOptions();
+        readOptions = view.readOptions();
         compacted = view.state().compactedRevision();
         keys = new ViewReader(view);
-        anythingLive = keys.count(KeyRange.all(), revision) > 0;
+        hasLiveKeys = keys.count(KeyRange.all(), revision) > 0;
     }
 
     /** Returns the HashKV checksum at a revision, which must be readable. */
     public static int hashKv(View view, long revision) {
-        return new StoreHash(view, revision, () -> false).run();
+        return new StoreHash(view, revision, () -> false).computeHash();
     }
 
-    private int run() {
+    private int computeHash() {
         CRC32C hash = new CRC32C();
         hash.update(BUCKET);
         StoredVersion change = new StoredVersion();
-        try (RocksIterator changes = db.iterator(Family.REV, at)) {
-            for (changes.seekToFirst(); db.isValid(changes) && !hasGivenUp.getAsBoolean(); changes.next()) {
+        try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
+            for (changes.seekToFirst(); db.isValid(changes) && !isCanceled.getAsBoolean(); changes.next()) {
                 byte[] key = changes.key();
                 long main = Records.getLong(key, 0);
                 if (main > revision) {
@@ -59,7 +59,7 @@ public final class StoreHash {
                 int length = value.length - Records.TRAILER_BYTES;
                 if (main <= compacted) {
                     change.read(value, 0, length, 0, false);
-                    if (!isKept(key, main, change.key())) {
+                    if (!isIncludedInHash(key, main, change.key())) {
                         continue;
                     }
                 }
@@ -74,11 +74,12 @@ public final class StoreHash {
      * Returns whether to hash a change at or before the compacted revision. It is hashed if its version is live at the
      * hashed revision. If no key is live there, etcd hashes all versions that survived the compaction.
      */
-    private boolean isKept(byte[] changeKey, long main, byte[] key) {
+    private boolean isIncludedInHash(byte[] changeKey, long main, byte[] key) {
         if (changeKey.length == Records.TOMBSTONE_KEY_BYTES) {
             return false;
         }
-        return keys.wasLive(key, main, (int) Records.getLong(changeKey, 9), anythingLive ? revision : compacted);
+        return keys.wasCurrentVersionAt(
+                key, main, (int) Records.getLong(changeKey, 9), hasLiveKeys ? revision : compacted);
     }
 
     /**
@@ -95,11 +96,11 @@ public final class StoreHash {
      *
      * @return the hash, or empty if the call was canceled
      */
-    public static OptionalLong hash(View view, Consumer<Checksum> tables, BooleanSupplier hasGivenUp) {
-        CRC32C rest = new CRC32C();
-        rest.update(view.state().toBytes(), 16, 16);
-        tables.accept(rest);
-        long kv = new StoreHash(view, view.state().revision(), hasGivenUp).run();
-        return hasGivenUp.getAsBoolean() ? OptionalLong.empty() : OptionalLong.of(kv << 32 | rest.getValue());
+    public static OptionalLong hash(View view, Consumer<Checksum> tables, BooleanSupplier isCanceled) {
+        CRC32C metadataHash = new CRC32C();
+        metadataHash.update(view.state().toBytes(), 16, 16);
+        tables.accept(metadataHash);
+        long kv = new StoreHash(view, view.state().revision(), isCanceled).computeHash();
+        return isCanceled.getAsBoolean() ? OptionalLong.empty() : OptionalLong.of(kv << 32 | metadataHash.getValue());
     }
 }

@@ -36,7 +36,7 @@ public final class StoredVersion {
     private long version;
     private long lease;
     private int sub;
-    private boolean valueElsewhere;
+    private boolean valueOmitted;
 
     /** Parses a serialized key-value without copying it, replacing the previous contents. */
     void read(byte[] source, int from, int size, int subRevision, boolean withoutValue) {
@@ -44,7 +44,7 @@ public final class StoredVersion {
         offset = from;
         length = size;
         sub = subRevision;
-        valueElsewhere = withoutValue;
+        valueOmitted = withoutValue;
         keyOffset = from;
         keyLength = 0;
         valueOffset = from;
@@ -94,7 +94,7 @@ public final class StoredVersion {
     }
 
     /** Returns the sub-revision: the position of this change within its revision. */
-    public int sub() {
+    public int subRevision() {
         return sub;
     }
 
@@ -166,21 +166,21 @@ public final class StoredVersion {
     /** Writes the key-value as an embedded message. */
     public void writeTo(ProtoWriter out, int field, boolean withValue) {
         if (withValue) {
-            out.message(field, bytes, offset, length);
+            out.writeMessage(field, bytes, offset, length);
             return;
         }
         int before = valueFieldFrom - offset;
-        int behind = offset + length - valueFieldTo;
-        out.header(field, before + behind);
-        out.raw(bytes, offset, before);
-        out.raw(bytes, valueFieldTo, behind);
+        int after = offset + length - valueFieldTo;
+        out.writeMessageHeader(field, before + after);
+        out.writeRaw(bytes, offset, before);
+        out.writeRaw(bytes, valueFieldTo, after);
     }
 
-    boolean isValueElsewhere() {
-        return valueElsewhere;
+    boolean isValueOmitted() {
+        return valueOmitted;
     }
 
-    boolean isInside(KeyRange range) {
+    boolean isBeforeEndOf(KeyRange range) {
         return range.endsAfter(bytes, keyOffset, keyLength);
     }
 }

@@ -19,10 +19,10 @@ public final class View {
     private final ReadOptions readOptions;
     private final StoreState state;
     private final KeyCounts counts;
-    private final HotVersions hot;
+    private final HotVersionCache hot;
     private final List<Object> tables;
 
-    View(KvDatabase database, StoreState state, KeyCounts counts, HotVersions hot, List<Object> tables) {
+    View(KvDatabase database, StoreState state, KeyCounts counts, HotVersionCache hot, List<Object> tables) {
         database.retain();
         this.database = database;
         this.snapshot = database.snapshot();
@@ -108,11 +108,11 @@ public final class View {
     }
 
     /** Returns the cache of recently written versions, which may be newer than this view. */
-    HotVersions hot() {
+    HotVersionCache hotVersions() {
         return hot;
     }
 
-    KeyCounts counts() {
+    KeyCounts keyCounts() {
         return counts;
     }
 }

@@ -21,14 +21,14 @@ public final class ViewReader implements KeySpace {
 
     private final View view;
     private final KvDatabase db;
-    private final ReadOptions at;
+    private final ReadOptions readOptions;
     private final ReadBuffers buffers;
 
     /** Reads {@code view} on the calling thread; the caller holds a reference to it. */
     public ViewReader(View view) {
         this.view = view;
         db = view.database();
-        at = view.readOptions();
+        readOptions = view.readOptions();
         buffers = BUFFERS.get();
     }
 
@@ -43,23 +43,24 @@ public final class ViewReader implements KeySpace {
     }
 
     @Override
-    public SkippedRevisions skipped() {
+    public SkippedRevisions skippedRevisions() {
         return view.state().skipped();
     }
 
     @Override
     public boolean get(byte[] key, long revision, boolean withValue, StoredVersion found) {
-        boolean live = buffers.hot(view.hot(), key, revision(), found) || buffers.latest(db, at, key, withValue, found);
-        if (isPresent(revision) || (live && found.modRevision() <= revision)) {
+        boolean live = buffers.readCached(view.hotVersions(), key, revision(), found)
+                || buffers.readLatestVersion(db, readOptions, key, withValue, found);
+        if (isLatestRevision(revision) || (live && found.modRevision() <= revision)) {
             return live;
         }
-        return new PastVersions(view, buffers).find(key, revision, live ? found : null, found);
+        return new PastVersionReader(view, buffers).find(key, revision, live ? found : null, found);
     }
 
     /** Returns whether the change at {@code main.sub} was the key's current version at {@code revision}. */
-    boolean wasLive(byte[] key, long main, int sub, long revision) {
+    boolean wasCurrentVersionAt(byte[] key, long main, int sub, long revision) {
         StoredVersion found = new StoredVersion();
-        return get(key, revision, false, found) && found.modRevision() == main && found.sub() == sub;
+        return get(key, revision, false, found) && found.modRevision() == main && found.subRevision() == sub;
     }
 
     @Override
@@ -67,8 +68,8 @@ public final class ViewReader implements KeySpace {
         if (range.isEmpty()) {
             return;
         }
-        if (isPresent(revision)) {
-            scanPresent(range, withValues, visitor);
+        if (isLatestRevision(revision)) {
+            scanLatest(range, withValues, visitor);
         } else {
             new PastScan(range, revision, withValues, visitor).run();
         }
@@ -77,19 +78,19 @@ public final class ViewReader implements KeySpace {
 
     /** Returns the serialized size of a version including its value, even if the value has not been read. */
     int sizeOf(StoredVersion version) {
-        return version.isValueElsewhere()
-                ? buffers.changeLength(db, at, version.modRevision(), version.sub())
+        return version.isValueOmitted()
+                ? buffers.changeLength(db, readOptions, version.modRevision(), version.subRevision())
                 : version.size(true);
     }
 
-    private void scanPresent(KeyRange range, boolean withValues, Visitor visitor) {
+    private void scanLatest(KeyRange range, boolean withValues, Visitor visitor) {
         StoredVersion version = new StoredVersion();
-        try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, at, range.to())) {
+        try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, readOptions, range.to())) {
             RocksIterator keys = inRange.get();
             for (keys.seek(range.from()); db.isValid(keys); keys.next()) {
-                buffers.latest(db, at, keys, false, version);
-                if (withValues && version.isValueElsewhere()) {
-                    buffers.change(db, at, version.modRevision(), version.sub(), version);
+                buffers.readLatestVersion(db, readOptions, keys, false, version);
+                if (withValues && version.isValueOmitted()) {
+                    buffers.readChange(db, readOptions, version.modRevision(), version.subRevision(), version);
                 }
                 if (!visitor.visit(version)) {
                     return;
@@ -100,23 +101,25 @@ public final class ViewReader implements KeySpace {
 
     @Override
     public long count(KeyRange range, long revision) {
-        long present = view.counts().count(range, (from, to) -> countKeys(db, at, from, to));
-        if (isPresent(revision)) {
+        long present = view.keyCounts().count(range, (from, to) -> countKeys(db, readOptions, from, to));
+        if (isLatestRevision(revision)) {
             return present;
         }
         long changes = revision() - revision;
-        return changes * CHANGE_COST <= present ? present - growthSince(range, revision) : countPast(range, revision);
+        return changes * CHANGE_COST <= present
+                ? present - keyCountChangeSince(range, revision)
+                : countAtPastRevision(range, revision);
     }
 
     /** How many more keys the range has now than it had at {@code revision}, by looking at all changes since. */
-    private long growthSince(KeyRange range, long revision) {
+    private long keyCountChangeSince(KeyRange range, long revision) {
         long growth = 0;
         StoredVersion change = new StoredVersion();
-        try (RocksIterator changes = db.iterator(Family.REV, at)) {
+        try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
             for (changes.seek(Records.revisionKey(revision + 1, 0)); db.isValid(changes); changes.next()) {
                 byte[] record = changes.value();
                 change.read(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
-                if (change.compareKey(range.from()) < 0 || !change.isInside(range)) {
+                if (change.compareKey(range.from()) < 0 || !change.isBeforeEndOf(range)) {
                     continue;
                 }
                 if (change.modRevision() == 0) {
@@ -129,7 +132,7 @@ public final class ViewReader implements KeySpace {
         return growth;
     }
 
-    private long countPast(KeyRange range, long revision) {
+    private long countAtPastRevision(KeyRange range, long revision) {
         long[] count = new long[1];
         scan(range, revision, false, version -> {
             count[0]++;
@@ -142,9 +145,9 @@ public final class ViewReader implements KeySpace {
      * Counts the live keys in {@code [from, to)}. Null read options select the latest state, and a null {@code to}
      * means no upper bound.
      */
-    static long countKeys(KvDatabase db, @Nullable ReadOptions at, byte[] from, byte @Nullable [] to) {
+    static long countKeys(KvDatabase db, @Nullable ReadOptions readOptions, byte[] from, byte @Nullable [] to) {
         long count = 0;
-        try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, at, to)) {
+        try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, readOptions, to)) {
             RocksIterator keys = inRange.get();
             for (keys.seek(from); db.isValid(keys); keys.next()) {
                 count++;
@@ -153,7 +156,7 @@ public final class ViewReader implements KeySpace {
         return count;
     }
 
-    private boolean isPresent(long revision) {
+    private boolean isLatestRevision(long revision) {
         return revision == 0 || revision == view.state().revision();
     }
 
@@ -165,7 +168,7 @@ public final class ViewReader implements KeySpace {
         private final Visitor visitor;
         private final StoredVersion live = new StoredVersion();
         private final StoredVersion past = new StoredVersion();
-        private final PastVersions versions = new PastVersions(view, buffers);
+        private final PastVersionReader versions = new PastVersionReader(view, buffers);
 
         PastScan(KeyRange range, long revision, boolean withValues, Visitor visitor) {
             this.range = range;
@@ -176,26 +179,26 @@ public final class ViewReader implements KeySpace {
 
         void run() {
             byte[] to = range.to();
-            try (BoundedIterator keysInRange = new BoundedIterator(db, Family.KEY, at, to);
-                    BoundedIterator historyInRange =
-                            new BoundedIterator(db, Family.HISTORY, at, to == null ? null : Records.historyFrom(to))) {
+            try (BoundedIterator keysInRange = new BoundedIterator(db, Family.KEY, readOptions, to);
+                    BoundedIterator historyInRange = new BoundedIterator(
+                            db, Family.HISTORY, readOptions, to == null ? null : Records.historyLowerBound(to))) {
                 RocksIterator keys = keysInRange.get();
                 RocksIterator history = historyInRange.get();
                 keys.seek(range.from());
-                history.seek(Records.historyFrom(range.from()));
+                history.seek(Records.historyLowerBound(range.from()));
                 boolean hasLive = readLive(keys);
                 byte[] historyKey = readHistory(history);
-                boolean goOn = true;
-                while (goOn && (hasLive || historyKey != null)) {
+                boolean shouldContinue = true;
+                while (shouldContinue && (hasLive || historyKey != null)) {
                     int order = !hasLive ? 1 : historyKey == null ? -1 : live.compareKey(historyKey);
                     boolean isLive = order <= 0 && live.modRevision() <= revision;
                     if (isLive) {
-                        goOn = visitLive();
-                    } else if (findPast(history, order >= 0 ? historyKey : null, order <= 0)) {
-                        goOn = visitor.visit(past);
+                        shouldContinue = visitLive();
+                    } else if (findPastVersion(history, order >= 0 ? historyKey : null, order <= 0)) {
+                        shouldContinue = visitor.visit(past);
                     }
                     if (order >= 0 && historyKey != null) {
-                        history.seek(Records.historyBehind(historyKey));
+                        history.seek(Records.historyUpperBound(historyKey));
                         historyKey = readHistory(history);
                     }
                     if (order <= 0) {
@@ -207,15 +210,15 @@ public final class ViewReader implements KeySpace {
         }
 
         /** Finds the past version of the scan's current key, which is in the key index, the history index, or both. */
-        private boolean findPast(RocksIterator history, byte @Nullable [] historyKey, boolean isLiveNow) {
+        private boolean findPastVersion(RocksIterator history, byte @Nullable [] historyKey, boolean isLiveNow) {
             return historyKey == null
-                    ? versions.findBehind(live, revision, past)
+                    ? versions.findFromLiveVersion(live, revision, past)
                     : versions.find(history, historyKey, revision, isLiveNow ? live : null, past);
         }
 
         private boolean visitLive() {
-            if (withValues && live.isValueElsewhere()) {
-                buffers.change(db, at, live.modRevision(), live.sub(), past);
+            if (withValues && live.isValueOmitted()) {
+                buffers.readChange(db, readOptions, live.modRevision(), live.subRevision(), past);
                 return visitor.visit(past);
             }
             return visitor.visit(live);
@@ -225,8 +228,8 @@ public final class ViewReader implements KeySpace {
             if (!db.isValid(keys)) {
                 return false;
             }
-            buffers.latest(db, at, keys, false, live);
-            return live.isInside(range);
+            buffers.readLatestVersion(db, readOptions, keys, false, live);
+            return live.isBeforeEndOf(range);
         }
 
         private byte @Nullable [] readHistory(RocksIterator history) {
@@ -234,7 +237,7 @@ public final class ViewReader implements KeySpace {
                 return null;
             }
             byte[] record = history.key();
-            byte[] key = Records.keyOfHistory(record, record.length);
+            byte[] key = Records.userKeyOfHistoryKey(record, record.length);
             return range.endsAfter(key, 0, key.length) ? key : null;
         }
     }

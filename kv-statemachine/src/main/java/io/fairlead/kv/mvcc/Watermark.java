@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any; not on the path of a write.
  */
 final class Watermark {
-    private final List<Waiting> waiting = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     private long value = Long.MIN_VALUE;
     private @Nullable RuntimeException failure;
 
@@ -19,14 +19,14 @@ final class Watermark {
         return value;
     }
 
-    CompletableFuture<Void> reached(long number) {
+    CompletableFuture<Void> whenReached(long number) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         synchronized (this) {
             if (value < number && failure != null) {
                 return CompletableFuture.failedFuture(failure);
             }
             if (value < number) {
-                waiting.add(new Waiting(number, future));
+                waiters.add(new Waiter(number, future));
                 return future;
             }
         }
@@ -34,27 +34,27 @@ final class Watermark {
         return future;
     }
 
-    void reach(long number) {
-        List<Waiting> due;
+    void advanceTo(long number) {
+        List<Waiter> due;
         synchronized (this) {
             value = Math.max(value, number);
-            due = waiting.stream().filter(one -> one.number <= value).toList();
-            waiting.removeAll(due);
+            due = waiters.stream().filter(waiter -> waiter.number <= value).toList();
+            waiters.removeAll(due);
         }
-        for (Waiting one : due) {
-            one.future.complete(null);
+        for (Waiter waiter : due) {
+            waiter.future.complete(null);
         }
     }
 
     /** Fails the current waiters, and new waiters for unreached values until {@link #resume} is called. */
-    void fail(RuntimeException why) {
-        List<Waiting> all;
+    void fail(RuntimeException cause) {
+        List<Waiter> all;
         synchronized (this) {
-            failure = why;
-            all = List.copyOf(waiting);
-            waiting.clear();
+            failure = cause;
+            all = List.copyOf(waiters);
+            waiters.clear();
         }
-        all.forEach(one -> one.future.completeExceptionally(why));
+        all.forEach(waiter -> waiter.future.completeExceptionally(cause));
     }
 
     /** Clears the failure, so that callers can wait for the value again. */
@@ -62,5 +62,5 @@ final class Watermark {
         failure = null;
     }
 
-    private record Waiting(long number, CompletableFuture<Void> future) {}
+    private record Waiter(long number, CompletableFuture<Void> future) {}
 }

@@ -55,23 +55,23 @@ public final class BatchBuffer {
 
     /** Sets a key's value; both are the first bytes of their arrays. */
     public void put(Family family, byte[] key, int keyLength, byte[] value, int valueLength) {
-        start(PUT, family, key, keyLength, valueLength);
+        startRecord(PUT, family, key, keyLength, valueLength);
         append(value, 0, valueLength);
     }
 
     /** Starts setting a key's value, whose {@code valueLength} bytes must follow with {@link #append}. */
     public void putHeader(Family family, byte[] key, int keyLength, int valueLength) {
-        start(PUT, family, key, keyLength, valueLength);
+        startRecord(PUT, family, key, keyLength, valueLength);
     }
 
     /** Removes a key. */
     public void delete(Family family, byte[] key, int keyLength) {
-        start(DELETE, family, key, keyLength, 0);
+        startRecord(DELETE, family, key, keyLength, 0);
     }
 
     /** Appends bytes to the value that {@link #putHeader} started. */
     public void append(byte[] source, int offset, int length) {
-        ensure(length);
+        ensureCapacity(length);
         System.arraycopy(source, offset, buffer, size, length);
         size += length;
     }
@@ -82,20 +82,20 @@ public final class BatchBuffer {
         return Arrays.copyOf(buffer, size);
     }
 
-    private void start(byte type, Family family, byte[] key, int keyLength, int valueLength) {
-        ensure(keyLength + 16);
+    private void startRecord(byte type, Family family, byte[] key, int keyLength, int valueLength) {
+        ensureCapacity(keyLength + 16);
         buffer[size++] = type;
-        varint(familyIds[family.slot()]);
-        varint(keyLength);
+        writeVarint(familyIds[family.slot()]);
+        writeVarint(keyLength);
         System.arraycopy(key, 0, buffer, size, keyLength);
         size += keyLength;
         if (type == PUT) {
-            varint(valueLength);
+            writeVarint(valueLength);
         }
         count++;
     }
 
-    private void varint(int value) {
+    private void writeVarint(int value) {
         int rest = value;
         while ((rest & ~0x7F) != 0) {
             buffer[size++] = (byte) (rest | 0x80);
@@ -104,7 +104,7 @@ public final class BatchBuffer {
         buffer[size++] = (byte) rest;
     }
 
-    private void ensure(int more) {
+    private void ensureCapacity(int more) {
         if (more > buffer.length - size) {
             buffer = Arrays.copyOf(buffer, Math.max(Math.addExact(size, more), buffer.length * 2));
         }

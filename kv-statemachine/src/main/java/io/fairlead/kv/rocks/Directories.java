@@ -68,14 +68,14 @@ public final class Directories {
     }
 
     /** Creates an empty directory for the next database generation. */
-    public Path next() throws IOException {
+    public Path createNext() throws IOException {
         Path next = base.resolve(GENERATION + (generation + 1));
         delete(next);
         return Files.createDirectory(next);
     }
 
     /** Returns an unused path for a checkpoint, without creating the directory. */
-    public Path newCheckpoint() {
+    public Path newCheckpointPath() {
         checkpoints++;
         return base.resolve(CHECKPOINT + checkpoints);
     }

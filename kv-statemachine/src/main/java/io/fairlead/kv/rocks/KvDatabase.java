@@ -67,14 +67,14 @@ public final class KvDatabase {
     private final ReadOptions uncached;
     private final long largeMemtableBytes;
     private volatile boolean obsolete;
-    private volatile boolean isDamaged;
+    private volatile boolean isCorrupt;
 
     private KvDatabase(Path directory, KvOptions options) throws RocksDBException {
         this.directory = directory;
         largeMemtableBytes = options.memtableBytes();
-        LRUCache cache = own(new LRUCache(options.blockCacheBytes()));
-        BloomFilter filter = own(new BloomFilter(10));
-        DBOptions dbOptions = own(new DBOptions())
+        LRUCache cache = registerForClose(new LRUCache(options.blockCacheBytes()));
+        BloomFilter filter = registerForClose(new BloomFilter(10));
+        DBOptions dbOptions = registerForClose(new DBOptions())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
@@ -85,7 +85,8 @@ public final class KvDatabase {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setAvoidFlushDuringShutdown(true);
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, own(new ColumnFamilyOptions())));
+        descriptors.add(
+                new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, registerForClose(new ColumnFamilyOptions())));
         for (Family family : FAMILIES) {
             descriptors.add(new ColumnFamilyDescriptor(family.columnName(), familyOptions(family, cache, filter)));
         }
@@ -97,12 +98,12 @@ public final class KvDatabase {
             throw e;
         }
         for (Family family : FAMILIES) {
-            familyIds[family.slot()] = handle(family).getID();
+            familyIds[family.slot()] = handleOf(family).getID();
         }
-        writeOptions = own(new WriteOptions()).setDisableWAL(true);
-        newest = own(new ReadOptions());
-        persisted = own(new ReadOptions()).setReadTier(ReadTier.PERSISTED_TIER);
-        uncached = own(new ReadOptions()).setFillCache(false);
+        writeOptions = registerForClose(new WriteOptions()).setDisableWAL(true);
+        newest = registerForClose(new ReadOptions());
+        persisted = registerForClose(new ReadOptions()).setReadTier(ReadTier.PERSISTED_TIER);
+        uncached = registerForClose(new ReadOptions()).setFillCache(false);
     }
 
     /** Opens a database, or makes an empty one. */
@@ -118,7 +119,7 @@ public final class KvDatabase {
      * Returns whether a family has a Bloom filter. Creating a key or lease first looks it up, which would otherwise
      * search every memtable and level.
      */
-    private static boolean hasFilter(Family family) {
+    private static boolean hasBloomFilter(Family family) {
         return family == Family.KEY || family == Family.LEASE;
     }
 
@@ -131,13 +132,13 @@ public final class KvDatabase {
                 .setBlockCache(cache)
                 .setBlockSize(8 << 10)
                 .setFormatVersion(6);
-        if (hasFilter(family)) {
+        if (hasBloomFilter(family)) {
             table.setFilterPolicy(filter);
         }
-        return own(family == Family.REV ? writtenOnce() : new ColumnFamilyOptions())
+        return registerForClose(family == Family.REV ? appendOnlyOptions() : new ColumnFamilyOptions())
                 .setTableFormatConfig(table)
-                .setMemtableWholeKeyFiltering(hasFilter(family))
-                .setMemtablePrefixBloomSizeRatio(hasFilter(family) ? KEY_FILTER_SHARE : 0)
+                .setMemtableWholeKeyFiltering(hasBloomFilter(family))
+                .setMemtablePrefixBloomSizeRatio(hasBloomFilter(family) ? KEY_FILTER_SHARE : 0)
                 .setWriteBufferSize(memtableBytes(family))
                 .setMaxWriteBufferNumber(4)
                 // Arena blocks are small, because a whole block counts toward the quota once it is allocated.
@@ -151,7 +152,7 @@ public final class KvDatabase {
      * Returns the options for a family that is written in key order, whose files can move to the last level unchanged.
      * They delay bottommost compaction, which would otherwise rewrite those files when a snapshot is released.
      */
-    private static ColumnFamilyOptions writtenOnce() {
+    private static ColumnFamilyOptions appendOnlyOptions() {
         Properties withoutSetter = new Properties();
         withoutSetter.setProperty("bottommost_file_compaction_delay", Integer.toString(TEN_YEARS_IN_SECONDS));
         return requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter));
@@ -178,44 +179,52 @@ public final class KvDatabase {
     /**
      * Reads a value into {@code target}, truncating it if the array is too short.
      *
-     * @param at the read options that select a snapshot; null reads the latest state
+     * @param readOptions the read options that select a snapshot; null reads the latest state
      * @return the value's full length; negative if the key does not exist
      */
-    public int get(Family family, @Nullable ReadOptions at, byte[] key, int length, byte[] target) {
+    public int get(Family family, @Nullable ReadOptions readOptions, byte[] key, int length, byte[] target) {
         try {
-            return db.get(handle(family), at == null ? newest : at, key, 0, length, target, 0, target.length);
+            return db.get(
+                    handleOf(family),
+                    readOptions == null ? newest : readOptions,
+                    key,
+                    0,
+                    length,
+                    target,
+                    0,
+                    target.length);
         } catch (RocksDBException e) {
-            throw unreadable(e);
+            throw recordReadFailure(e);
         }
     }
 
     /** Reads a value; null if there is none. */
     public byte @Nullable [] get(Family family, byte[] key) {
         try {
-            return db.get(handle(family), newest, key);
+            return db.get(handleOf(family), newest, key);
         } catch (RocksDBException e) {
-            throw unreadable(e);
+            throw recordReadFailure(e);
         }
     }
 
     /** Reads a value from the flushed files only, ignoring memtables. Returns null if there is none. */
     public byte @Nullable [] getPersisted(Family family, byte[] key) {
         try {
-            return db.get(handle(family), persisted, key);
+            return db.get(handleOf(family), persisted, key);
         } catch (RocksDBException e) {
-            throw unreadable(e);
+            throw recordReadFailure(e);
         }
     }
 
     /** Opens an iterator over a column family. The caller must close it. */
-    public RocksIterator iterator(Family family, @Nullable ReadOptions at) {
-        return db.newIterator(handle(family), at == null ? newest : at);
+    public RocksIterator iterator(Family family, @Nullable ReadOptions readOptions) {
+        return db.newIterator(handleOf(family), readOptions == null ? newest : readOptions);
     }
 
     /**
      * Opens an iterator that does not fill the block cache, for data that is read only once. The caller must close it.
      */
-    public RocksIterator lastIterator(Family family) {
+    public RocksIterator uncachedIterator(Family family) {
         return iterator(family, uncached);
     }
 
@@ -231,26 +240,26 @@ public final class KvDatabase {
             iterator.status();
             return false;
         } catch (RocksDBException e) {
-            throw unreadable(e);
+            throw recordReadFailure(e);
         }
     }
 
-    private StorageException unreadable(RocksDBException failure) {
-        StorageException unreadable = new StorageException("cannot read from " + directory, failure);
-        if (unreadable.isDamage()) {
-            noteDamage();
+    private StorageException recordReadFailure(RocksDBException failure) {
+        StorageException exception = new StorageException("cannot read from " + directory, failure);
+        if (exception.isCorruption()) {
+            markCorrupt();
         }
-        return unreadable;
+        return exception;
     }
 
     /** Records that a corrupt database file was detected. */
-    public void noteDamage() {
-        isDamaged = true;
+    public void markCorrupt() {
+        isCorrupt = true;
     }
 
     /** Returns whether a corrupt database file has been detected. */
-    public boolean isDamaged() {
-        return isDamaged;
+    public boolean isCorrupt() {
+        return isCorrupt;
     }
 
     /** Takes a RocksDB snapshot, which must be released with {@link #releaseSnapshot}. */
@@ -281,7 +290,7 @@ public final class KvDatabase {
     }
 
     private long pendingMemtables() {
-        return property("rocksdb.num-immutable-mem-table");
+        return sumProperty("rocksdb.num-immutable-mem-table");
     }
 
     private void requestFlush(boolean wait) {
@@ -303,7 +312,7 @@ public final class KvDatabase {
     }
 
     /** Returns the sum of a numeric RocksDB property over all column families. */
-    public long property(String name) {
+    public long sumProperty(String name) {
         try {
             long sum = 0;
             for (ColumnFamilyHandle handle : handles) {
@@ -317,7 +326,7 @@ public final class KvDatabase {
 
     /** Returns the total size of the database's files and memtables. */
     public long sizeBytes() {
-        return property("rocksdb.total-sst-files-size") + property("rocksdb.size-all-mem-tables");
+        return sumProperty("rocksdb.total-sst-files-size") + sumProperty("rocksdb.size-all-mem-tables");
     }
 
     /**
@@ -327,10 +336,10 @@ public final class KvDatabase {
     public long liveBytes() {
         // Retry if a flush moves data between the two measurements. Missing that data could wrongly clear a NOSPACE
         // alarm.
-        long files = property("rocksdb.estimate-live-data-size");
+        long files = sumProperty("rocksdb.estimate-live-data-size");
         while (true) {
             long tables = memoryTableBytes();
-            long filesAfter = property("rocksdb.estimate-live-data-size");
+            long filesAfter = sumProperty("rocksdb.estimate-live-data-size");
             if (filesAfter == files) {
                 return files + tables;
             }
@@ -342,8 +351,8 @@ public final class KvDatabase {
         long bytes = 0;
         try {
             for (Family family : FAMILIES) {
-                long table = db.getLongProperty(handle(family), "rocksdb.size-all-mem-tables");
-                long filterBytes = hasFilter(family) ? (long) (memtableBytes(family) * KEY_FILTER_SHARE) : 0;
+                long table = db.getLongProperty(handleOf(family), "rocksdb.size-all-mem-tables");
+                long filterBytes = hasBloomFilter(family) ? (long) (memtableBytes(family) * KEY_FILTER_SHARE) : 0;
                 table -= table > filterBytes ? filterBytes : 0;
                 bytes += table > ARENA_BLOCK_BYTES ? table - ARENA_BLOCK_BYTES : table;
             }
@@ -359,7 +368,7 @@ public final class KvDatabase {
     }
 
     /** Returns whether an open snapshot predates a sequence number, and so keeps the data deleted there on disk. */
-    public boolean isRead(long sequence) {
+    public boolean hasSnapshotBefore(long sequence) {
         try {
             long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
             return oldest > 0 && oldest < sequence;
@@ -374,7 +383,7 @@ public final class KvDatabase {
     }
 
     /** Runs a full RocksDB compaction, which drops deleted data from the files. This can take a long time. */
-    public void rewrite() {
+    public void compactFiles() {
         try (CompactRangeOptions options = new CompactRangeOptions()
                 .setExclusiveManualCompaction(false)
                 .setAllowWriteStall(false)
@@ -388,14 +397,14 @@ public final class KvDatabase {
     }
 
     /**
-     * Aborts RocksDB's compactions, including {@link #rewrite}. Do not write to the database until they are resumed.
+     * Aborts RocksDB's compactions, including {@link #compactFiles}. Do not write to the database until they are resumed.
      */
-    public void stopRewriting() {
+    public void abortCompactions() {
         db.abortAllCompactions();
     }
 
-    /** Allows RocksDB's compactions again after {@link #stopRewriting}. */
-    public void resumeRewriting() {
+    /** Allows RocksDB's compactions again after {@link #abortCompactions}. */
+    public void resumeCompactions() {
         db.resumeAllCompactions();
     }
 
@@ -437,11 +446,11 @@ public final class KvDatabase {
         }
     }
 
-    private ColumnFamilyHandle handle(Family family) {
+    private ColumnFamilyHandle handleOf(Family family) {
         return handles.get(family.slot() + 1);
     }
 
-    private <T extends RocksObject> T own(T object) {
+    private <T extends RocksObject> T registerForClose(T object) {
         owned.add(object);
         return object;
     }

@@ -14,7 +14,7 @@ public final class StorageException extends RuntimeException {
     }
 
     /** Returns whether the failure indicates corrupt, missing or unreadable files, which a retry cannot fix. */
-    public boolean isDamage() {
+    public boolean isCorruption() {
         if (!(getCause() instanceof RocksDBException cause)) {
             return true;
         }

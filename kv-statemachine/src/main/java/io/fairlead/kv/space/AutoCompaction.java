@@ -34,15 +34,15 @@ public final class AutoCompaction implements AutoCloseable {
         this.clock = clock;
         this.retention = retention;
         worker = workers.start("auto-compaction");
-        worker.execute(this::look);
+        worker.execute(this::compactIfDue);
     }
 
-    private void look() {
-        long unneeded = retention.unneeded(clock.nanoTime(), store.currentRevision());
-        if (unneeded > Math.max(0, store.compactedRevision()) && group.status().role() == Role.LEADER) {
-            compact(unneeded);
+    private void compactIfDue() {
+        long target = retention.pollCompactionRevision(clock.nanoTime(), store.currentRevision());
+        if (target > Math.max(0, store.compactedRevision()) && group.status().role() == Role.LEADER) {
+            compact(target);
         }
-        worker.schedule(retention.pause().toNanos(), this::look);
+        worker.schedule(retention.pollInterval().toNanos(), this::compactIfDue);
     }
 
     private void compact(long revision) {

@@ -51,7 +51,7 @@ final class HistorySize {
     }
 
     /** The oldest revision whose compaction frees {@code bytes}, or else as much as possible. */
-    long revisionFreeing(long bytes) {
+    long findRevisionThatFrees(long bytes) {
         long freed = 0;
         long revision = 0;
         for (Bucket bucket : buckets) {

@@ -45,7 +45,7 @@ public final class Quota implements AutoCloseable {
     /** The storage overhead of one write, as etcd estimates it. */
     private static final int RECORD_BYTES = 256;
     /** Above this fraction of the quota, the disk space of compacted versions is reclaimed eagerly. */
-    private static final double CROWDED = 0.9;
+    private static final double RECLAIM_THRESHOLD = 0.9;
     /** The store size is measured early whenever writes add up to the quota divided by this number. */
     private static final int CHECKS_PER_QUOTA = 32;
 
@@ -53,13 +53,13 @@ public final class Quota implements AutoCloseable {
     public enum Outcome {
         /** The write can be proposed. */
         ADMITTED,
-        /** No space can be freed: {@linkplain #refuse reject} the write. */
+        /** No space can be freed: {@linkplain #reject reject} the write. */
         FULL,
         /** Space is not freed fast enough. The write can be retried. */
         OVERLOADED
     }
 
-    private record Waiter(long cost, CompletableFuture<Outcome> outcome, Worker.Timer timeout) {}
+    private record Waiter(long estimateBytes, CompletableFuture<Outcome> outcome, Worker.Timer timeout) {}
 
     private final RaftGroup<KvResult> group;
     private final KvStore store;
@@ -70,7 +70,7 @@ public final class Quota implements AutoCloseable {
     private final @Nullable QuotaCompaction compaction;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong waitingBytes = new AtomicLong();
-    private final AtomicInteger alarmKeepers = new AtomicInteger();
+    private final AtomicInteger alarmHolds = new AtomicInteger();
     private final AtomicBoolean isCheckRequested = new AtomicBoolean();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private volatile long checkAtBytes;
@@ -107,14 +107,14 @@ public final class Quota implements AutoCloseable {
     /**
      * Counts a command toward the quota, and returns whether it can be proposed now. If not, call {@link #awaitSpace}.
      */
-    public boolean admits(KvCommand.Kind kind, MessageLite request) {
+    public boolean tryAdmit(KvCommand.Kind kind, MessageLite request) {
         if (!KvCommand.grows(kind, request)) {
             return true;
         }
         if (compaction != null && (waitingBytes.get() > 0 || store.hasAlarm(AlarmType.NOSPACE))) {
             return false;
         }
-        long cost = cost(request);
+        long cost = estimateBytes(request);
         long expected = used.addAndGet(cost);
         if (compaction != null) {
             if (expected >= checkAtBytes) {
@@ -125,25 +125,25 @@ public final class Quota implements AutoCloseable {
         if (expected < limit) {
             return true;
         }
-        long now = store.dbSizeInUseBytes(); // Measure again: space may just have been freed.
-        used.set(now);
-        return now + cost < limit;
+        long usedBytes = store.dbSizeInUseBytes(); // Measure again: space may just have been freed.
+        used.set(usedBytes);
+        return usedBytes + cost < limit;
     }
 
     /**
      * Returns whether the log replay at startup may still raise an old NOSPACE alarm, which a compaction could clear.
      */
-    public boolean isStarting() {
+    public boolean isReplayingLog() {
         return compaction != null && alarm.isReplaying();
     }
 
-    private static long cost(MessageLite request) {
+    private static long estimateBytes(MessageLite request) {
         return (long) request.getSerializedSize() + RECORD_BYTES;
     }
 
     /** Waits until there is space for a request that was not admitted, or until it is clear that there will be none. */
     public CompletionStage<Outcome> awaitSpace(MessageLite request) {
-        return awaitSpace(cost(request));
+        return awaitSpace(estimateBytes(request));
     }
 
     /** Like {@link #awaitSpace(MessageLite)}, for writes that add {@code cost} bytes together. */
@@ -158,27 +158,28 @@ public final class Quota implements AutoCloseable {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         worker.execute(() -> {
             // All waiters have the same timeout, so the one that times out is at the head of the queue.
-            waiters.add(new Waiter(cost, outcome, worker.schedule(MAX_WAIT_NANOS, () -> release(Outcome.OVERLOADED))));
+            waiters.add(new Waiter(
+                    cost, outcome, worker.schedule(MAX_WAIT_NANOS, () -> completeFirstWaiter(Outcome.OVERLOADED))));
             requestCheck();
         });
         return outcome;
     }
 
-    private void release(Outcome outcome) {
+    private void completeFirstWaiter(Outcome outcome) {
         Waiter first = waiters.remove();
         first.timeout.cancel();
-        waitingBytes.addAndGet(-first.cost);
+        waitingBytes.addAndGet(-first.estimateBytes);
         first.outcome.complete(outcome);
     }
 
     /** Raises the NOSPACE alarm, and then completes with the error for a command that does not fit. */
-    public CompletionStage<KvResult> refuse(MessageLite request) {
-        CompletableFuture<KvResult> refused = new CompletableFuture<>();
+    public CompletionStage<KvResult> reject(MessageLite request) {
+        CompletableFuture<KvResult> rejected = new CompletableFuture<>();
         worker.execute(() -> {
-            var unused = alarm.raise(used.get(), cost(request))
-                    .handle((done, failure) -> refused.complete(KvResult.failed(KvError.NO_SPACE)));
+            var unused = alarm.raise(used.get(), estimateBytes(request))
+                    .handle((done, failure) -> rejected.complete(KvResult.failed(KvError.NO_SPACE)));
         });
-        return refused;
+        return rejected;
     }
 
     /**
@@ -186,18 +187,18 @@ public final class Quota implements AutoCloseable {
      * leader, and that reads which began before the compaction have ended.
      */
     public CompletionStage<Void> reclaimSpace() {
-        keepAlarm();
-        return QuotaCompaction.reclaim(group, store).thenRun(this::keepAlarm);
+        delayAlarmClearing();
+        return QuotaCompaction.reclaim(group, store).thenRun(this::delayAlarmClearing);
     }
 
     /**
      * Delays clearing the alarm after a defragmentation. In etcd's runbook, {@code alarm disarm} comes next, and
      * scripts expect its response to list the alarm.
      */
-    private void keepAlarm() {
+    private void delayAlarmClearing() {
         if (compaction == null) {
-            alarmKeepers.incrementAndGet();
-            worker.execute(() -> worker.schedule(DISARM_NANOS, alarmKeepers::decrementAndGet));
+            alarmHolds.incrementAndGet();
+            worker.execute(() -> worker.schedule(DISARM_NANOS, alarmHolds::decrementAndGet));
         }
     }
 
@@ -205,20 +206,20 @@ public final class Quota implements AutoCloseable {
         if (!isCheckRequested.get() && isCheckRequested.compareAndSet(false, true)) {
             worker.execute(() -> {
                 isCheckRequested.set(false);
-                check();
+                checkUsage();
             });
         }
     }
 
-    private void check() {
+    private void checkUsage() {
         try {
-            long now = store.dbSizeInUseBytes();
-            used.set(now);
-            checkAtBytes = now + limit / CHECKS_PER_QUOTA;
-            long missing = alarmKeepers.get() > 0 ? 0 : alarm.update(now);
+            long usedBytes = store.dbSizeInUseBytes();
+            used.set(usedBytes);
+            checkAtBytes = usedBytes + limit / CHECKS_PER_QUOTA;
+            long missing = alarmHolds.get() > 0 ? 0 : alarm.update(usedBytes);
             if (compaction != null) {
-                freeSpace(compaction, now, missing);
-            } else if (now >= limit * CROWDED || alarm.isRaised()) {
+                freeSpace(compaction, usedBytes, missing);
+            } else if (usedBytes >= limit * RECLAIM_THRESHOLD || alarm.isRaised()) {
                 store.giveRoomBack();
                 if (alarm.isRaised()) {
                     store.abortSlowReads();
@@ -229,31 +230,31 @@ public final class Quota implements AutoCloseable {
                 nextCheck.cancel();
             }
             nextCheck = worker.schedule(
-                    waiters.isEmpty() && !alarm.isReplaying() ? PAUSE_NANOS : SHORT_PAUSE_NANOS, this::check);
+                    waiters.isEmpty() && !alarm.isReplaying() ? PAUSE_NANOS : SHORT_PAUSE_NANOS, this::checkUsage);
         }
     }
 
-    private void freeSpace(QuotaCompaction compaction, long now, long missingForAlarm) {
+    private void freeSpace(QuotaCompaction compaction, long usedBytes, long missingForAlarm) {
         if (store.hasAlarm(AlarmType.CORRUPT)) { // Compaction is impossible; let writes fail with CORRUPT.
             while (!waiters.isEmpty()) {
-                release(Outcome.ADMITTED);
+                completeFirstWaiter(Outcome.ADMITTED);
             }
             return;
         }
         long missing = missingForAlarm;
         if (!alarm.isRaised() && !waiters.isEmpty()) {
-            missing = now + waiters.element().cost + 1 - limit;
-            while (!waiters.isEmpty() && used.get() + waiters.element().cost < limit) {
-                used.addAndGet(waiters.element().cost);
-                release(Outcome.ADMITTED);
+            missing = usedBytes + waiters.element().estimateBytes + 1 - limit;
+            while (!waiters.isEmpty() && used.get() + waiters.element().estimateBytes < limit) {
+                used.addAndGet(waiters.element().estimateBytes);
+                completeFirstWaiter(Outcome.ADMITTED);
             }
         }
-        Progress progress = compaction.advance(now, missing);
+        Progress progress = compaction.advance(usedBytes, missing);
         if (progress == Progress.MEASURING) {
             requestCheck();
         }
         while (progress == Progress.IDLE && missing > 0 && !waiters.isEmpty()) {
-            release(Outcome.FULL);
+            completeFirstWaiter(Outcome.FULL);
         }
     }
 

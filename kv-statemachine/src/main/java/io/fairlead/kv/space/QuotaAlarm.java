@@ -42,10 +42,10 @@ final class QuotaAlarm {
     private final long quotaBytes;
     private final long indexAtStart;
     /** The inferred origins of the alarms that have no recorded origin, by member ID. */
-    private final Map<Long, AlarmOrigin> assumed = new HashMap<>();
+    private final Map<Long, AlarmOrigin> inferredOrigins = new HashMap<>();
 
-    private List<AlarmOrigin> automatic = List.of();
-    private CompletableFuture<KvResult> changing = CompletableFuture.completedFuture(null);
+    private List<AlarmOrigin> quotaAlarms = List.of();
+    private CompletableFuture<KvResult> pendingChange = CompletableFuture.completedFuture(null);
     private volatile boolean isReplaying = true;
 
     QuotaAlarm(RaftGroup<KvResult> group, KvStore store, long quotaBytes) {
@@ -53,7 +53,7 @@ final class QuotaAlarm {
         this.store = store;
         this.quotaBytes = quotaBytes;
         indexAtStart = group.status().lastIndex();
-        read(0);
+        refreshAlarms(0);
     }
 
     /** Returns whether log entries from before startup, which may raise an alarm, are still being applied. */
@@ -63,33 +63,33 @@ final class QuotaAlarm {
 
     /** Whether the last {@link #update} found an alarm that a quota raised. */
     boolean isRaised() {
-        return !automatic.isEmpty();
+        return !quotaAlarms.isEmpty();
     }
 
     /** Clears an alarm if there is space. Returns how many bytes must be freed before all can be cleared. */
     long update(long used) {
-        read(used);
-        long mostMissing = 0;
-        for (AlarmOrigin origin : automatic) {
+        refreshAlarms(used);
+        long maxMissing = 0;
+        for (AlarmOrigin origin : quotaAlarms) {
             // Another member's smaller quota applies for as long as that member belongs to the cluster.
             long quota = origin.getMember() != group.memberId() && isMember(origin.getMember())
                     ? Math.min(quotaBytes, origin.getQuotaBytes())
                     : quotaBytes;
             long missing = used + origin.getNeededBytes() - (long) (quota * CLEARED_BELOW);
-            if (missing <= 0 && changing.isDone()) {
+            if (missing <= 0 && pendingChange.isDone()) {
                 LOG.info(
                         "store size is below the quota again; clearing the NOSPACE alarm: bytes={} quota={}",
                         used,
                         quota);
-                change(origin, true);
+                proposeAlarmChange(origin, true);
             }
-            mostMissing = Math.max(mostMissing, missing);
+            maxMissing = Math.max(maxMissing, missing);
         }
-        return mostMissing;
+        return maxMissing;
     }
 
-    private void read(long used) {
-        boolean isChanging = !changing.isDone();
+    private void refreshAlarms(long used) {
+        boolean isChanging = !pendingChange.isDone();
         boolean isFromBeforeStart = isReplaying;
         boolean hasReplayed = !isFromBeforeStart || group.status().appliedIndex() >= indexAtStart;
         List<Long> raised = store.alarms().stream()
@@ -97,16 +97,16 @@ final class QuotaAlarm {
                 .map(AlarmMember::getMemberID)
                 .toList();
         if (!isChanging) {
-            assumed.keySet().retainAll(raised);
+            inferredOrigins.keySet().retainAll(raised);
         }
         for (long member : raised) {
             if (member != 0 && (used >= quotaBytes * NEARLY_FULL || (isFromBeforeStart && isMember(member)))) {
-                assumed.putIfAbsent(member, origin(member, 0));
+                inferredOrigins.putIfAbsent(member, origin(member, 0));
             }
         }
-        Map<Long, AlarmOrigin> origins = new HashMap<>(assumed);
+        Map<Long, AlarmOrigin> origins = new HashMap<>(inferredOrigins);
         store.alarmOrigins().forEach(origin -> origins.put(origin.getMember(), origin));
-        automatic = raised.stream()
+        quotaAlarms = raised.stream()
                 .map(member -> origins.getOrDefault(member, AlarmOrigin.getDefaultInstance()))
                 .filter(origin -> origin.getQuotaBytes() != 0)
                 .toList();
@@ -119,19 +119,19 @@ final class QuotaAlarm {
 
     /** Raises the NOSPACE alarm unless it is already active. The stage completes with the outcome of the proposal. */
     CompletionStage<KvResult> raise(long used, long neededBytes) {
-        read(0);
+        refreshAlarms(0);
         AlarmMember own = AlarmMember.newBuilder()
                 .setMemberID(group.memberId())
                 .setAlarm(AlarmType.NOSPACE)
                 .build();
-        if (!isRaised() && changing.isDone() && !store.alarms().contains(own)) {
+        if (!isRaised() && pendingChange.isDone() && !store.alarms().contains(own)) {
             LOG.warn("store quota exceeded; raising the NOSPACE alarm: bytes={} quota={}", used, quotaBytes);
             // A write that could never fit must not keep the alarm raised for ever.
             AlarmOrigin origin = origin(group.memberId(), Math.min(neededBytes, quotaBytes / 2));
-            assumed.put(group.memberId(), origin);
-            change(origin, false);
+            inferredOrigins.put(group.memberId(), origin);
+            proposeAlarmChange(origin, false);
         }
-        return changing;
+        return pendingChange;
     }
 
     private AlarmOrigin origin(long member, long neededBytes) {
@@ -142,7 +142,7 @@ final class QuotaAlarm {
                 .build();
     }
 
-    private void change(AlarmOrigin origin, boolean clears) {
+    private void proposeAlarmChange(AlarmOrigin origin, boolean clears) {
         ByteBuffer command = store.supports(Feature.ALARM_ORIGINS)
                 ? KvCommand.encode(
                         KvCommand.Kind.QUOTA_ALARM,
@@ -159,6 +159,6 @@ final class QuotaAlarm {
                                 .setMemberID(origin.getMember())
                                 .setAlarm(AlarmType.NOSPACE)
                                 .build());
-        changing = group.propose(command).toCompletableFuture();
+        pendingChange = group.propose(command).toCompletableFuture();
     }
 }

@@ -55,7 +55,7 @@ final class QuotaCompaction {
     private final long smallestStep;
     private final HistorySize history;
     private boolean isWorking;
-    private long mostFree;
+    private long maxFreeBytes;
     private long reclaimedRevision = -1;
     private long reclaimedSize;
 
@@ -79,39 +79,39 @@ final class QuotaCompaction {
     Progress advance(long used, long missing) {
         if (isWorking) {
             // Rewriting the files takes time, so it must be able to start before the space is used up.
-            mostFree = Math.max(mostFree, quotaBytes - used);
-            if (missing > 0 || quotaBytes - used < mostFree / 4) {
+            maxFreeBytes = Math.max(maxFreeBytes, quotaBytes - used);
+            if (missing > 0 || quotaBytes - used < maxFreeBytes / 4) {
                 store.abortSlowReads();
             }
             return Progress.WORKING;
         }
-        mostFree = quotaBytes - used;
+        maxFreeBytes = quotaBytes - used;
         reclaimedSize = Math.min(reclaimedSize, used);
         if (missing <= 0 && used < quotaBytes * MEASURED_FROM) {
             return Progress.IDLE;
         }
         boolean isMeasured = history.update();
-        long old = history.bytes();
+        long historyBytes = history.bytes();
         // If a write is blocked, proceed as soon as enough history is measured: measuring gigabytes takes too long.
-        if (!isMeasured && (missing <= 0 || old < missing + 10 * smallestStep)) {
+        if (!isMeasured && (missing <= 0 || historyBytes < missing + 10 * smallestStep)) {
             return Progress.MEASURING;
         }
-        long available = old + quotaBytes - used;
+        long available = historyBytes + quotaBytes - used;
         double limit = group.status().role() == Role.LEADER ? LEADER_LIMIT : FOLLOWER_LIMIT;
-        boolean isDue = old >= 2 * smallestStep && old >= available * limit;
+        boolean isDue = historyBytes >= 2 * smallestStep && historyBytes >= available * limit;
         if (!isDue && missing <= 0) {
             return Progress.IDLE;
         }
         if (store.compactedRevision() != reclaimedRevision || used > reclaimedSize + 2 * smallestStep) {
             // The size may include versions that are already compacted, or overwritten records in memory.
-            return await(reclaim());
+            return trackReclaim(reclaim());
         }
-        boolean helps = old >= smallestStep && (used >= quotaBytes || old * MAX_OVERHEAD >= missing);
+        boolean helps = historyBytes >= smallestStep && (used >= quotaBytes || historyBytes * MAX_OVERHEAD >= missing);
         if (!isDue && !helps) {
             return Progress.IDLE;
         }
-        long wanted = Math.max(Math.min(old - available / 2, old / 2), missing + smallestStep);
-        return await(compact(history.revisionFreeing(wanted), used).thenCompose(any -> reclaim()));
+        long wanted = Math.max(Math.min(historyBytes - available / 2, historyBytes / 2), missing + smallestStep);
+        return trackReclaim(compact(history.findRevisionThatFrees(wanted), used).thenCompose(any -> reclaim()));
     }
 
     private CompletionStage<KvResult> compact(long revision, long used) {
@@ -149,7 +149,7 @@ final class QuotaCompaction {
                 .thenApply(any -> revision);
     }
 
-    private Progress await(CompletionStage<Long> reclaimed) {
+    private Progress trackReclaim(CompletionStage<Long> reclaimed) {
         isWorking = true;
         var unused = reclaimed.whenComplete((revision, failure) -> {
             if (failure == null) {

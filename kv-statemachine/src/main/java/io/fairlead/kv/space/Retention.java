@@ -7,7 +7,7 @@ import java.util.Deque;
 /** The policy for how much history auto-compaction keeps. Implementations are not thread-safe. */
 public interface Retention {
     /** Returns how often to check whether history should be compacted. */
-    Duration pause();
+    Duration pollInterval();
 
     /**
      * Samples the current revision, and returns the revision to compact to.
@@ -16,21 +16,21 @@ public interface Retention {
      * @param revision the latest revision
      * @return the oldest revision to keep; 0 if no compaction is due
      */
-    long unneeded(long nowNanos, long revision);
+    long pollCompactionRevision(long nowNanos, long revision);
 
     /** Keeps all history, which disables auto-compaction. */
-    Retention OF_ALL = ofRevisions(Long.MAX_VALUE);
+    Retention KEEP_ALL = ofRevisions(Long.MAX_VALUE);
 
     /** Keeps the last {@code kept} revisions. */
     static Retention ofRevisions(long kept) {
         return new Retention() {
             @Override
-            public Duration pause() {
+            public Duration pollInterval() {
                 return Duration.ofMinutes(5);
             }
 
             @Override
-            public long unneeded(long nowNanos, long revision) {
+            public long pollCompactionRevision(long nowNanos, long revision) {
                 return Math.max(0, revision - kept);
             }
         };
@@ -41,47 +41,47 @@ public interface Retention {
      * hour.
      */
     static Retention ofTime(Duration time) {
-        return new OfTime(time);
+        return new TimeRetention(time);
     }
 
     /** Time-based retention, which periodically samples the latest revision. */
-    final class OfTime implements Retention {
+    final class TimeRetention implements Retention {
         private static final Duration HOUR = Duration.ofHours(1);
         /**
          * The number of revision samples per compaction interval, which determines the precision of the retention time.
          */
-        private static final int LOOKS = 10;
+        private static final int SAMPLES_PER_INTERVAL = 10;
 
         private final long timeNanos;
-        private final long everyNanos;
-        private final Deque<Look> looks = new ArrayDeque<>();
+        private final long intervalNanos;
+        private final Deque<Sample> samples = new ArrayDeque<>();
         private long nextNanos;
 
-        private record Look(long atNanos, long revision) {}
+        private record Sample(long atNanos, long revision) {}
 
-        private OfTime(Duration time) {
+        private TimeRetention(Duration time) {
             timeNanos = time.toNanos();
-            everyNanos = Math.min(timeNanos, HOUR.toNanos());
+            intervalNanos = Math.min(timeNanos, HOUR.toNanos());
         }
 
         @Override
-        public Duration pause() {
-            return Duration.ofNanos(everyNanos / LOOKS);
+        public Duration pollInterval() {
+            return Duration.ofNanos(intervalNanos / SAMPLES_PER_INTERVAL);
         }
 
         @Override
-        public long unneeded(long nowNanos, long revision) {
-            if (looks.isEmpty()) {
+        public long pollCompactionRevision(long nowNanos, long revision) {
+            if (samples.isEmpty()) {
                 nextNanos = nowNanos + timeNanos;
             }
-            looks.add(new Look(nowNanos, revision));
+            samples.add(new Sample(nowNanos, revision));
             if (nowNanos - nextNanos < 0) {
                 return 0;
             }
-            nextNanos = nowNanos + everyNanos;
+            nextNanos = nowNanos + intervalNanos;
             long old = 0;
-            while (!looks.isEmpty() && nowNanos - looks.element().atNanos() >= timeNanos) {
-                old = looks.remove().revision();
+            while (!samples.isEmpty() && nowNanos - samples.element().atNanos() >= timeNanos) {
+                old = samples.remove().revision();
             }
             return old;
         }

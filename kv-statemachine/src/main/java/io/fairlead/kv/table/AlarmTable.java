@@ -46,7 +46,7 @@ public final class AlarmTable {
     }
 
     /** The alarms that are raised now; immutable. */
-    public RaisedAlarms raised() {
+    public RaisedAlarms activeAlarms() {
         return raised;
     }
 

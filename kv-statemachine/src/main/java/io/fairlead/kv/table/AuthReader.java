@@ -29,16 +29,16 @@ public final class AuthReader {
     private static final KeyRange ALL = KeyRange.ofPrefix(key("auth/", ""));
 
     private final KvDatabase db;
-    private final @Nullable ReadOptions at;
+    private final @Nullable ReadOptions readOptions;
 
     /** Reads {@code view}; the caller holds a reference to it. */
     public AuthReader(View view) {
         this(view.database(), view.readOptions());
     }
 
-    AuthReader(KvDatabase db, @Nullable ReadOptions at) {
+    AuthReader(KvDatabase db, @Nullable ReadOptions readOptions) {
         this.db = db;
-        this.at = at;
+        this.readOptions = readOptions;
     }
 
     static byte[] key(String prefix, String name) {
@@ -66,7 +66,7 @@ public final class AuthReader {
 
     /** Visits the raw keys and values of all auth records. */
     void scan(BiConsumer<byte[], byte[]> records) {
-        try (RocksIterator iterator = db.iterator(Family.META, at)) {
+        try (RocksIterator iterator = db.iterator(Family.META, readOptions)) {
             for (iterator.seek(ALL.from()); db.isValid(iterator); iterator.next()) {
                 byte[] key = iterator.key();
                 if (!ALL.contains(key)) {

@@ -31,7 +31,7 @@ public final class ComparisonTable {
         }
     }
 
-    public StoreComparison newest() {
+    public StoreComparison latestComparison() {
         return newest;
     }
 

@@ -18,34 +18,34 @@ import org.rocksdb.RocksIterator;
  */
 public final class LeaseReader implements AttachedKeys {
     private final KvDatabase db;
-    private final @Nullable ReadOptions at;
+    private final @Nullable ReadOptions readOptions;
 
     /** Reads {@code view}; the caller holds a reference to it. */
     public LeaseReader(View view) {
         this(view.database(), view.readOptions());
     }
 
-    LeaseReader(KvDatabase db, @Nullable ReadOptions at) {
+    LeaseReader(KvDatabase db, @Nullable ReadOptions readOptions) {
         this.db = db;
-        this.at = at;
+        this.readOptions = readOptions;
     }
 
     /** Finds a lease; null if there is none. */
     public @Nullable Lease find(long id) {
         byte[] value = new byte[LeaseRecords.TIMES_BYTES];
-        int length = db.get(Family.LEASE, at, LeaseRecords.key(id), LeaseRecords.ID_BYTES, value);
+        int length = db.get(Family.LEASE, readOptions, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES, value);
         if (length > value.length) { // The record includes an owner name, so read it again in full.
             value = new byte[length];
-            db.get(Family.LEASE, at, LeaseRecords.key(id), LeaseRecords.ID_BYTES, value);
+            db.get(Family.LEASE, readOptions, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES, value);
         }
-        return length < 0 ? null : LeaseRecords.lease(id, value);
+        return length < 0 ? null : LeaseRecords.decodeLease(id, value);
     }
 
     /** Visits leases in ID order, starting at {@code from}, until the visitor returns false. */
     public void scan(long from, Predicate<Lease> visitor) {
-        try (RocksIterator leases = db.iterator(Family.LEASE, at)) {
-            for (leases.seek(LeaseRecords.key(from)); db.isValid(leases); leases.next()) {
-                if (!visitor.test(LeaseRecords.lease(LeaseRecords.id(leases.key()), leases.value()))) {
+        try (RocksIterator leases = db.iterator(Family.LEASE, readOptions)) {
+            for (leases.seek(LeaseRecords.encodeKey(from)); db.isValid(leases); leases.next()) {
+                if (!visitor.test(LeaseRecords.decodeLease(LeaseRecords.decodeId(leases.key()), leases.value()))) {
                     return;
                 }
             }
@@ -59,11 +59,11 @@ public final class LeaseReader implements AttachedKeys {
 
     /** Visits the keys of a lease that are at or after {@code from}. */
     void scanKeys(long id, byte[] from, Predicate<byte[]> visitor) {
-        byte[] end = id == Long.MAX_VALUE ? null : LeaseRecords.key(id + 1);
-        try (BoundedIterator ofLease = new BoundedIterator(db, Family.ATTACHED, at, end)) {
+        byte[] end = id == Long.MAX_VALUE ? null : LeaseRecords.encodeKey(id + 1);
+        try (BoundedIterator ofLease = new BoundedIterator(db, Family.ATTACHED, readOptions, end)) {
             RocksIterator keys = ofLease.get();
-            for (keys.seek(LeaseRecords.attachedKey(id, from)); db.isValid(keys); keys.next()) {
-                if (!visitor.test(LeaseRecords.keyOfAttached(keys.key()))) {
+            for (keys.seek(LeaseRecords.encodeAttachment(id, from)); db.isValid(keys); keys.next()) {
+                if (!visitor.test(LeaseRecords.decodeAttachedKey(keys.key()))) {
                     return;
                 }
             }
@@ -82,9 +82,9 @@ public final class LeaseReader implements AttachedKeys {
 
     @Override
     public boolean allMatch(Predicate<byte[]> test) {
-        try (RocksIterator keys = db.iterator(Family.ATTACHED, at)) {
+        try (RocksIterator keys = db.iterator(Family.ATTACHED, readOptions)) {
             for (keys.seekToFirst(); db.isValid(keys); keys.next()) {
-                if (!test.test(LeaseRecords.keyOfAttached(keys.key()))) {
+                if (!test.test(LeaseRecords.decodeAttachedKey(keys.key()))) {
                     return false;
                 }
             }

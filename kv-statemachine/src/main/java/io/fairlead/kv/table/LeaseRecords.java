@@ -19,26 +19,26 @@ final class LeaseRecords {
 
     private LeaseRecords() {}
 
-    static byte[] key(long id) {
+    static byte[] encodeKey(long id) {
         return ByteBuffer.allocate(ID_BYTES).putLong(id ^ Long.MIN_VALUE).array();
     }
 
-    static byte[] attachedKey(long id, byte[] key) {
+    static byte[] encodeAttachment(long id, byte[] key) {
         return ByteBuffer.allocate(ID_BYTES + key.length)
                 .putLong(id ^ Long.MIN_VALUE)
                 .put(key)
                 .array();
     }
 
-    static long id(byte[] record) {
+    static long decodeId(byte[] record) {
         return ByteBuffer.wrap(record).getLong() ^ Long.MIN_VALUE;
     }
 
-    static byte[] keyOfAttached(byte[] record) {
+    static byte[] decodeAttachedKey(byte[] record) {
         return Arrays.copyOfRange(record, ID_BYTES, record.length);
     }
 
-    static byte[] value(Lease lease) {
+    static byte[] encodeValue(Lease lease) {
         byte[] owner = lease.owner().getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(TIMES_BYTES + owner.length)
                 .putLong(lease.grantedSeconds())
@@ -47,7 +47,7 @@ final class LeaseRecords {
                 .array();
     }
 
-    static Lease lease(long id, byte[] value) {
+    static Lease decodeLease(long id, byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
         String owner = new String(value, TIMES_BYTES, value.length - TIMES_BYTES, StandardCharsets.UTF_8);
         return new Lease(id, in.getLong(), in.getLong(), owner);

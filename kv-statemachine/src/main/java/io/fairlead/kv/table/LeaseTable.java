@@ -3,7 +3,7 @@ package io.fairlead.kv.table;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.LeaseChange;
 import io.fairlead.kv.auth.AttachedKeys;
-import io.fairlead.kv.mvcc.Attachments;
+import io.fairlead.kv.mvcc.LeaseAttachmentListener;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the applier thread only.
  */
-public final class LeaseTable implements Attachments {
+public final class LeaseTable implements LeaseAttachmentListener {
     private static final byte[] NOTHING = {};
 
     private final LeaseReader committed;
@@ -32,12 +32,12 @@ public final class LeaseTable implements Attachments {
     private final LimitTable limits;
     private final Map<Long, Optional<Lease>> changed = new HashMap<>();
     private final Set<Long> withChangedKeys = new HashSet<>();
-    private final Map<String, Long> owned = new HashMap<>();
-    private List<LeaseChange> made = new ArrayList<>();
+    private final Map<String, Long> countsByOwner = new HashMap<>();
+    private List<LeaseChange> leaseChanges = new ArrayList<>();
     /** The lease whose keys are being deleted in parts. The next scan of its keys starts at {@code resumeKey}. */
-    private long partLease;
+    private long resumeLease;
 
-    private byte[] partEnd = NOTHING;
+    private byte[] resumeKey = NOTHING;
 
     /** Opens the table. Changes are written to {@code batch}, and leases are counted in {@code limits}. */
     public LeaseTable(KvDatabase db, BatchBuffer batch, LimitTable limits) {
@@ -54,10 +54,10 @@ public final class LeaseTable implements Attachments {
 
     /** Creates a lease, whose ID must not be in use. */
     public void grant(long id, long seconds, String owner) {
-        made.add(new LeaseChange(id, seconds));
+        leaseChanges.add(new LeaseChange(id, seconds));
         put(new Lease(id, seconds, 0, owner));
         limits.countLease(1);
-        owned.computeIfPresent(owner, (any, count) -> count + 1);
+        countsByOwner.computeIfPresent(owner, (any, count) -> count + 1);
     }
 
     /** Counts the committed leases by reading all of them. */
@@ -74,8 +74,8 @@ public final class LeaseTable implements Attachments {
      * Returns the number of leases that a user owns. The first call scans all leases, and the count is then maintained
      * in memory.
      */
-    public long ownedBy(String user) {
-        return owned.computeIfAbsent(user, any -> {
+    public long countOwnedBy(String user) {
+        return countsByOwner.computeIfAbsent(user, any -> {
             long[] count = {0};
             committed.scan(Long.MIN_VALUE, lease -> {
                 count[0] += lease.owner().equals(user) && !changed.containsKey(lease.id()) ? 1 : 0;
@@ -91,39 +91,39 @@ public final class LeaseTable implements Attachments {
     /** Writes a lease record, replacing any previous one. */
     public void put(Lease lease) {
         changed.put(lease.id(), Optional.of(lease));
-        batch.put(Family.LEASE, LeaseRecords.key(lease.id()), LeaseRecords.value(lease));
+        batch.put(Family.LEASE, LeaseRecords.encodeKey(lease.id()), LeaseRecords.encodeValue(lease));
     }
 
     /** Removes a lease, whose keys must already be deleted. */
     public void remove(long id) {
-        Lease ended = owned.isEmpty() ? null : find(id);
+        Lease ended = countsByOwner.isEmpty() ? null : find(id);
         if (ended != null) {
-            owned.computeIfPresent(ended.owner(), (any, count) -> count - 1);
+            countsByOwner.computeIfPresent(ended.owner(), (any, count) -> count - 1);
         }
-        made.add(new LeaseChange(id, 0));
+        leaseChanges.add(new LeaseChange(id, 0));
         limits.countLease(-1);
         changed.put(id, Optional.empty());
-        batch.delete(Family.LEASE, LeaseRecords.key(id), LeaseRecords.ID_BYTES);
+        batch.delete(Family.LEASE, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES);
     }
 
     @Override
-    public void moved(byte[] key, long from, long to) {
+    public void onLeaseChanged(byte[] key, long from, long to) {
         if (from != 0) {
             withChangedKeys.add(from);
-            byte[] record = LeaseRecords.attachedKey(from, key);
+            byte[] record = LeaseRecords.encodeAttachment(from, key);
             batch.delete(Family.ATTACHED, record, record.length);
         }
         if (to != 0) {
             withChangedKeys.add(to);
-            if (to == partLease) {
-                partEnd = NOTHING;
+            if (to == resumeLease) {
+                resumeKey = NOTHING;
             }
-            batch.put(Family.ATTACHED, LeaseRecords.attachedKey(to, key), NOTHING);
+            batch.put(Family.ATTACHED, LeaseRecords.encodeAttachment(to, key), NOTHING);
         }
     }
 
     @Override
-    public void written() {
+    public void onBatchWritten() {
         withChangedKeys.clear();
     }
 
@@ -136,11 +136,11 @@ public final class LeaseTable implements Attachments {
 
     /**
      * Returns the first committed keys of a lease, stopping at {@code maxKeys} or once they total {@code maxBytes}. The
-     * scan resumes after {@link #deletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
+     * scan resumes after {@link #markDeletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
      */
-    public Keys keys(long id, int maxKeys, int maxBytes) {
-        byte[] from = id == partLease ? partEnd : NOTHING;
-        Keys found = keys(id, from, maxKeys, maxBytes);
+    public KeyPage keys(long id, int maxKeys, int maxBytes) {
+        byte[] from = id == resumeLease ? resumeKey : NOTHING;
+        KeyPage found = keys(id, from, maxKeys, maxBytes);
         if (found.keys.isEmpty() && from.length > 0) {
             return keys(id, NOTHING, maxKeys, maxBytes);
         }
@@ -175,12 +175,12 @@ public final class LeaseTable implements Attachments {
      * Records that the keys of a lease are deleted up to and including {@code last}, so that the next scan starts after
      * it.
      */
-    public void deletedUpTo(long id, byte[] last) {
-        partLease = id;
-        partEnd = Arrays.copyOf(last, last.length + 1); // Exclude that key: its deletion may not be written yet.
+    public void markDeletedUpTo(long id, byte[] last) {
+        resumeLease = id;
+        resumeKey = Arrays.copyOf(last, last.length + 1); // Exclude that key: its deletion may not be written yet.
     }
 
-    private Keys keys(long id, byte[] from, int maxKeys, int maxBytes) {
+    private KeyPage keys(long id, byte[] from, int maxKeys, int maxBytes) {
         List<byte[]> keys = new ArrayList<>();
         int[] bytes = {0};
         boolean[] more = {false};
@@ -192,30 +192,30 @@ public final class LeaseTable implements Attachments {
             }
             return !more[0];
         });
-        return new Keys(keys, !more[0]);
+        return new KeyPage(keys, !more[0]);
     }
 
     /**
      * One page of the keys of a lease.
      *
      * @param keys the keys in order
-     * @param isAll whether the lease has no further keys
+     * @param isLastPage whether the lease has no further keys
      */
-    public record Keys(List<byte[]> keys, boolean isAll) {}
+    public record KeyPage(List<byte[]> keys, boolean isLastPage) {}
 
     /** Clears the pending changes after their batch was written to the database. */
-    public void committed() {
+    public void onCommitted() {
         changed.clear();
         withChangedKeys.clear();
     }
 
     /** Returns and clears the lease grants and removals since the last call, in order. */
     public List<LeaseChange> takeChanges() {
-        if (made.isEmpty()) {
+        if (leaseChanges.isEmpty()) {
             return List.of();
         }
-        List<LeaseChange> taken = made;
-        made = new ArrayList<>();
+        List<LeaseChange> taken = leaseChanges;
+        leaseChanges = new ArrayList<>();
         return taken;
     }
 }

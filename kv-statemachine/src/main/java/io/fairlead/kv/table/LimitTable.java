@@ -10,8 +10,8 @@ import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.limit.Usage;
-import io.fairlead.kv.mvcc.KeyAccount;
 import io.fairlead.kv.mvcc.KeySpace;
+import io.fairlead.kv.mvcc.KeyUsageTracker;
 import io.fairlead.kv.mvcc.StoredVersion;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.KvDatabase;
@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the applier thread only.
  */
-public final class LimitTable implements KeyAccount {
+public final class LimitTable implements KeyUsageTracker {
     private final Limits limits = new Limits();
     private final FeatureLevelTable featureLevel;
     private final UsageTable defaultUsage;
     private final Map<Limit, Usage> storedUsage = new HashMap<>();
-    /** The usage that the puts checked since {@link #begin} would add to each limit. */
+    /** The usage that the puts checked since {@link #beginWrite} would add to each limit. */
     private final Map<Limit, Usage> growth = new HashMap<>();
 
     private Exemption exemption = Exemption.NONE;
-    private KvResult refusal = KvResult.failed(KvError.LIMIT_EXCEEDED);
+    private KvResult rejection = KvResult.failed(KvError.LIMIT_EXCEEDED);
 
     /** The extent to which a write is exempt from the default limits. */
     public enum Exemption {
@@ -61,23 +61,23 @@ public final class LimitTable implements KeyAccount {
     /** Reads the stored limits and the usage of the default limits. */
     public void load(KeySpace keys, LongSupplier countLeases) {
         keys.scan(Limits.keys(), 0, true, version -> {
-            set(version.key(), version.value());
+            activateLimit(version.key(), version.value());
             return true;
         });
         defaultUsage.load(limit -> limit == DefaultLimit.CLUSTER
                 ? new Usage(countLeases.getAsLong(), 0)
-                : count(keys, limit.builtIn(), true));
+                : countUsage(keys, limit.builtIn(), true));
     }
 
     /** Adds the changed usage counts to the batch that is about to be committed. */
-    public void write() {
+    public void writeUsage() {
         defaultUsage.write(featureLevel.current().number());
     }
 
     /**
      * Parses and activates a stored limit. A malformed value can only predate the support for limits, and is ignored.
      */
-    private void set(byte[] key, byte[] value) {
+    private void activateLimit(byte[] key, byte[] value) {
         try {
             storedUsage.remove(limits.put(key, Limits.parse(key, value)));
         } catch (IllegalArgumentException e) {
@@ -94,23 +94,23 @@ public final class LimitTable implements KeyAccount {
      * Returns whether the feature level enables the default limits. Below it, members of an earlier release would
      * accept writes that others reject.
      */
-    public boolean hasDefaults() {
+    public boolean enforcesDefaultLimits() {
         return featureLevel.supports(Feature.DEFAULT_LIMITS);
     }
 
     /** Begins to check the puts of one write. */
-    public void begin(Exemption granted) {
+    public void beginWrite(Exemption granted) {
         exemption = granted;
         growth.clear();
     }
 
     /**
-     * Returns the error if a put exceeds a limit; {@link #refused} adds the details. Deletions in the same transaction
+     * Returns the error if a put exceeds a limit; {@link #rejectionResult} adds the details. Deletions in the same transaction
      * do not free capacity for its puts.
      *
      * @param keys the state before the command
      */
-    public Optional<KvError> refusal(KeySpace keys, ByteString key, ByteString value) {
+    public Optional<KvError> checkPut(KeySpace keys, ByteString key, ByteString value) {
         if (limits.isEmpty() && !key.startsWith(Limits.SYSTEM_PREFIX)) {
             return Optional.empty();
         }
@@ -118,20 +118,20 @@ public final class LimitTable implements KeyAccount {
         if (found == null) {
             return Optional.empty();
         }
-        refusal = found;
+        rejection = found;
         return Optional.of(found.error());
     }
 
     /** Returns the result for a rejected command, with the details of the exceeded limit if that was the cause. */
-    public KvResult refused(KvError error) {
-        return error == refusal.error() ? refusal : KvResult.failed(error);
+    public KvResult rejectionResult(KvError error) {
+        return error == rejection.error() ? rejection : KvResult.failed(error);
     }
 
     private @Nullable KvResult check(KeySpace keys, byte[] key, ByteString value) {
         long size = (long) key.length + value.size();
-        DefaultLimit covering = hasDefaults() ? DefaultLimit.covering(key) : null;
+        DefaultLimit covering = enforcesDefaultLimits() ? DefaultLimit.covering(key) : null;
         if (Limits.isLimit(key)) {
-            KvResult malformed = malformed(key, value);
+            KvResult malformed = validateLimit(key, value);
             // The few keys that raise a default limit can always be written.
             if (malformed != null || DefaultLimit.overriddenBy(key) != null) {
                 return malformed;
@@ -144,14 +144,14 @@ public final class LimitTable implements KeyAccount {
         StoredVersion version = new StoredVersion();
         long before = keys.get(key, 0, true, version) ? (long) key.length + version.valueLength() : 0;
         if (covering != null) {
-            Kind exceeded = exceededDefault(covering, before, size);
+            Kind exceeded = checkDefaultLimit(covering, before, size);
             if (exceeded != null) {
                 return limits.exceeded(covering, exceeded);
             }
         }
         for (Limit limit : stored) {
             if (covering == null || !limits.overrides(limit, covering)) {
-                Kind exceeded = exceededStored(keys, limit, before, size);
+                Kind exceeded = checkStoredLimit(keys, limit, before, size);
                 if (exceeded != null) {
                     KvError error = exceeded == Kind.ITEM ? KvError.ITEM_TOO_LARGE : KvError.LIMIT_EXCEEDED;
                     return KvResult.failed(error, limit.exceeded(exceeded));
@@ -161,25 +161,25 @@ public final class LimitTable implements KeyAccount {
         return null;
     }
 
-    private @Nullable Kind exceededDefault(DefaultLimit covering, long before, long size) {
+    private @Nullable Kind checkDefaultLimit(DefaultLimit covering, long before, long size) {
         Limit limit = limits.effective(covering);
         return switch (exemption) {
             case NONE ->
                 size > Math.max(before, limit.most(Kind.ITEM))
                         ? Kind.ITEM
-                        : exceededTotal(limit, limits.usage(covering), before, size);
+                        : addAndCheckTotals(limit, limits.usage(covering), before, size);
             case STATUS -> size - Limits.STATUS_BYTES > Math.max(before, limit.most(Kind.ITEM)) ? Kind.ITEM : null;
             case ALL -> null;
         };
     }
 
-    private @Nullable Kind exceededStored(KeySpace keys, Limit limit, long before, long size) {
-        if (hasDefaults() && exemption == Exemption.NONE && size > Math.max(before, limit.most(Kind.ITEM))) {
+    private @Nullable Kind checkStoredLimit(KeySpace keys, Limit limit, long before, long size) {
+        if (enforcesDefaultLimits() && exemption == Exemption.NONE && size > Math.max(before, limit.most(Kind.ITEM))) {
             return Kind.ITEM;
         }
         return limit.isOf(Kind.KEYS) || limit.isOf(Kind.BYTES)
-                ? exceededTotal(
-                        limit, storedUsage.computeIfAbsent(limit, any -> count(keys, limit, false)), before, size)
+                ? addAndCheckTotals(
+                        limit, storedUsage.computeIfAbsent(limit, any -> countUsage(keys, limit, false)), before, size)
                 : null;
     }
 
@@ -187,7 +187,7 @@ public final class LimitTable implements KeyAccount {
      * Adds a put to the pending usage, and returns the total that it exceeds, or null. The old size {@code before} and
      * the new {@code size} include the key; {@code before} is 0 for a new key.
      */
-    private @Nullable Kind exceededTotal(Limit limit, Usage usage, long before, long size) {
+    private @Nullable Kind addAndCheckTotals(Limit limit, Usage usage, long before, long size) {
         Usage added = growth.getOrDefault(limit, Usage.NONE).plus(before == 0 ? 1 : 0, size - before);
         growth.put(limit, added);
         if (before == 0 && usage.keys() + added.keys() > limit.most(Kind.KEYS)) {
@@ -196,9 +196,9 @@ public final class LimitTable implements KeyAccount {
         return size > before && usage.bytes() + added.bytes() > limit.most(Kind.BYTES) ? Kind.BYTES : null;
     }
 
-    private @Nullable KvResult malformed(byte[] key, ByteString value) {
+    private @Nullable KvResult validateLimit(byte[] key, ByteString value) {
         try {
-            return Limits.parse(key, value.toByteArray()).needsDefaultLimits() && !hasDefaults()
+            return Limits.parse(key, value.toByteArray()).needsDefaultLimits() && !enforcesDefaultLimits()
                     ? KvResult.failed(KvError.MALFORMED_LIMIT, "this limit needs feature level 2; upgrade all members")
                     : null;
         } catch (IllegalArgumentException e) {
@@ -210,7 +210,7 @@ public final class LimitTable implements KeyAccount {
      * Computes the usage of a limit by scanning its keys. For a default limit, bytes are always counted, because an
      * override may limit them later.
      */
-    private static Usage count(KeySpace keys, Limit limit, boolean isDefault) {
+    private static Usage countUsage(KeySpace keys, Limit limit, boolean isDefault) {
         long[] sums = new long[2];
         keys.scan(limit.range(), 0, isDefault || limit.isOf(Kind.BYTES), version -> {
             byte[] key = version.key();
@@ -229,32 +229,32 @@ public final class LimitTable implements KeyAccount {
     }
 
     @Override
-    public boolean has(byte[] key) {
+    public boolean isTracked(byte[] key) {
         return DefaultLimit.covering(key) != null
                 || (!storedUsage.isEmpty() && !limits.around(KeyRange.of(key)).isEmpty());
     }
 
     @Override
-    public void put(byte[] key, ByteString value, long bytesBefore) {
+    public void onPut(byte[] key, ByteString value, long bytesBefore) {
         if (Limits.isLimit(key)) {
-            set(key, value.toByteArray());
+            activateLimit(key, value.toByteArray());
         }
         if (bytesBefore < 0) {
-            add(key, 1, (long) key.length + value.size());
+            addUsage(key, 1, (long) key.length + value.size());
         } else {
-            add(key, 0, value.size() - bytesBefore);
+            addUsage(key, 0, value.size() - bytesBefore);
         }
     }
 
     @Override
-    public void deleted(byte[] key, long bytesBefore) {
+    public void onDelete(byte[] key, long bytesBefore) {
         if (Limits.isLimit(key)) {
             storedUsage.remove(limits.remove(key));
         }
-        add(key, -1, -bytesBefore - key.length);
+        addUsage(key, -1, -bytesBefore - key.length);
     }
 
-    private void add(byte[] key, int keys, long bytes) {
+    private void addUsage(byte[] key, int keys, long bytes) {
         DefaultLimit covering = DefaultLimit.covering(key);
         if (covering != null) {
             defaultUsage.add(covering, keys, bytes);

@@ -41,17 +41,17 @@ public final class MemberTable {
     }
 
     /** Returns an immutable list of the attributes that members have published. */
-    public NamedMembers named() {
+    public NamedMembers namedMembers() {
         return named;
     }
 
     /** Stores a member's attributes. An empty name deletes the member's record. */
     public void publish(PublishMemberRequest request) {
-        Member said = request.getMember();
+        Member attributes = request.getMember();
         List<Member> members = new ArrayList<>(named.members());
-        members.removeIf(member -> member.getID() == said.getID());
-        if (!said.getName().isEmpty()) {
-            members.add(said);
+        members.removeIf(member -> member.getID() == attributes.getID());
+        if (!attributes.getName().isEmpty()) {
+            members.add(attributes);
         }
         members.sort(Comparator.comparing(Member::getID, Long::compareUnsigned));
         named = new NamedMembers(List.copyOf(members));

@@ -50,23 +50,23 @@ public final class Acls {
                 || node.getAclList().stream()
                         .anyMatch(entry -> (entry.getPermissions() & permissions) != 0
                                 && (entry.getScheme().equals("world")
-                                        || identities.stream().anyMatch(who -> names(entry, who))));
+                                        || identities.stream().anyMatch(identity -> matchesIdentity(entry, identity))));
     }
 
-    private static boolean names(ZnodeAcl entry, ZnodeAcl who) {
-        if (!entry.getScheme().equals(who.getScheme())) {
+    private static boolean matchesIdentity(ZnodeAcl entry, ZnodeAcl identity) {
+        if (!entry.getScheme().equals(identity.getScheme())) {
             return false;
         }
         if (!entry.getScheme().equals("ip")) {
-            return entry.getId().equals(who.getId());
+            return entry.getId().equals(identity.getId());
         }
         IpRange range = IpRange.parse(entry.getId());
-        IpRange client = IpRange.parse(who.getId());
+        IpRange client = IpRange.parse(identity.getId());
         return range != null && client != null && range.contains(client);
     }
 
     /** Returns whether an ACL entry or identity requires {@link Feature#ZOOKEEPER_SECURITY}. */
-    static boolean needsLevel2(ZnodeAcl entry) {
+    static boolean needsSecurityFeature(ZnodeAcl entry) {
         return switch (entry.getScheme()) {
             case "sasl", "x509" -> true;
             case "ip" -> IpRange.isV6(entry.getId());
@@ -78,23 +78,28 @@ public final class Acls {
      * Validates an ACL and returns its stored form. An {@code auth} entry expands to the writer's authenticated
      * identities.
      */
-    static List<ZnodeAcl> resolved(List<ZnodeAcl> given, List<ZnodeAcl> identities) {
-        if (given.equals(OPEN)) {
+    static List<ZnodeAcl> resolve(List<ZnodeAcl> requested, List<ZnodeAcl> identities) {
+        if (requested.equals(OPEN)) {
             return List.of();
         }
-        Reason.INVALID_ACL.unless(!given.isEmpty() && given.size() <= MAX_ENTRIES);
+        Reason.INVALID_ACL.throwUnless(!requested.isEmpty() && requested.size() <= MAX_ENTRIES);
         Set<ZnodeAcl> resolved = new LinkedHashSet<>();
-        for (ZnodeAcl entry : given) {
-            List<ZnodeAcl> meant = entry.getScheme().equals("auth") ? proved(identities) : List.of(entry);
-            Reason.INVALID_ACL.unless(!meant.isEmpty() && meant.stream().allMatch(Acls::isValid));
-            meant.forEach(who -> resolved.add(
-                    who.toBuilder().setPermissions(entry.getPermissions() & 31).build()));
+        for (ZnodeAcl entry : requested) {
+            List<ZnodeAcl> expanded =
+                    entry.getScheme().equals("auth") ? authenticatedIdentities(identities) : List.of(entry);
+            Reason.INVALID_ACL.throwUnless(
+                    !expanded.isEmpty() && expanded.stream().allMatch(Acls::isValid));
+            expanded.forEach(identity -> resolved.add(identity.toBuilder()
+                    .setPermissions(entry.getPermissions() & 31)
+                    .build()));
         }
         return List.copyOf(resolved);
     }
 
-    private static List<ZnodeAcl> proved(List<ZnodeAcl> identities) {
-        return identities.stream().filter(who -> !who.getScheme().equals("ip")).toList();
+    private static List<ZnodeAcl> authenticatedIdentities(List<ZnodeAcl> identities) {
+        return identities.stream()
+                .filter(identity -> !identity.getScheme().equals("ip"))
+                .toList();
     }
 
     /**

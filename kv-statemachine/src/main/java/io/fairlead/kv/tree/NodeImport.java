@@ -42,9 +42,9 @@ public final class NodeImport {
     }
 
     /** Whether a node with this ACL can be stored. */
-    public static boolean accepts(List<ZnodeAcl> acl) {
+    public static boolean isValidAcl(List<ZnodeAcl> acl) {
         try {
-            Acls.resolved(acl, List.of());
+            Acls.resolve(acl, List.of());
             return true;
         } catch (TreeException e) {
             return false;
@@ -56,10 +56,10 @@ public final class NodeImport {
      *
      * @throws TreeException if its ACL cannot be stored
      */
-    public static Znode toStored(Znode given) {
-        return given.toBuilder()
+    public static Znode toStored(Znode source) {
+        return source.toBuilder()
                 .clearAcl()
-                .addAllAcl(Acls.resolved(given.getAclList(), List.of()))
+                .addAllAcl(Acls.resolve(source.getAclList(), List.of()))
                 .clearOwner()
                 .clearOfRegistry()
                 .clearWriter()
@@ -91,16 +91,16 @@ public final class NodeImport {
     void apply(TreeOp op, long zxid) {
         String path = op.getPath();
         Znode node = toStored(op.getNode());
-        Reason.BAD_ARGUMENTS.unless(!isReserved(path)
+        Reason.BAD_ARGUMENTS.throwUnless(!isReserved(path)
                 && node.getCzxid() < zxid
                 && node.getMzxid() < zxid
                 && op.getChildren().getPzxid() < zxid);
-        Znode existing = edit.node(path);
+        Znode existing = edit.findNode(path);
         Outcome outcome = compare(path, node, existing);
         boolean isWritten = outcome == Outcome.NEW;
         if (existing != null && outcome == Outcome.CONFLICT) {
             isWritten = op.getOnConflict() == TreeOp.OnConflict.REPLACE;
-            Reason.NODE_EXISTS.unless(existing.getOwner() == 0
+            Reason.NODE_EXISTS.throwUnless(existing.getOwner() == 0
                     && (op.getOnConflict() == TreeOp.OnConflict.KEEP
                             || (isWritten
                                     && existing.getMzxid() == op.getMzxid()
@@ -121,9 +121,9 @@ public final class NodeImport {
      * already includes this child.
      */
     private void addToParent(String path, long zxid) {
-        Znode parent = parents.computeIfAbsent(path, edit::existing);
-        Reason.NO_CHILDREN_FOR_EPHEMERALS.unless(parent.getOwner() == 0);
-        ZnodeChildren siblings = edit.children(path, parent);
+        Znode parent = parents.computeIfAbsent(path, edit::requireNode);
+        Reason.NO_CHILDREN_FOR_EPHEMERALS.throwUnless(parent.getOwner() == 0);
+        ZnodeChildren siblings = edit.readChildCounts(path, parent);
         boolean wasUsedHere = siblings.getCreated() != siblings.getImported();
         edit.put(
                 path,
@@ -136,7 +136,7 @@ public final class NodeImport {
 
     /** Adds ZooKeeper's creations to those of this cluster, so that no sequential name of either is used again. */
     private void mergeCounter(String path, Znode node, ZnodeChildren source) {
-        ZnodeChildren before = edit.children(path, node);
+        ZnodeChildren before = edit.readChildCounts(path, node);
         int imported = Math.max(before.getImported(), source.getCreated());
         long created = (long) before.getCreated() - before.getImported() + imported;
         ZnodeChildren after = before.toBuilder()

@@ -13,7 +13,7 @@ import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.proto.ZnodeChildren;
 import io.fairlead.kv.tree.TreeException.Reason;
-import io.fairlead.kv.wire.InPlace;
+import io.fairlead.kv.wire.ZeroCopyParser;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +35,7 @@ public final class TreeEdit {
     private static final int FIRST_RESTORED_VERSION = 100_000_000;
     private static final int RESTORED_VERSIONS = 900_000_000;
 
-    private final Stored stored;
+    private final StoreReader stored;
     private final long zxid;
     private final TreeRequest request;
     private final String writer;
@@ -49,7 +49,7 @@ public final class TreeEdit {
     private boolean grows;
 
     /** Reads the state of the store from before this edit. */
-    public interface Stored {
+    public interface StoreReader {
         /** A copy of a value; null if the key has none. */
         byte @Nullable [] get(String key);
 
@@ -68,12 +68,12 @@ public final class TreeEdit {
      * Starts the edit for revision {@code zxid}, with the session and identities of {@code request}. Operations return
      * empty results unless {@code hasResults}.
      */
-    public TreeEdit(Stored stored, long zxid, TreeRequest request, boolean hasResults) {
+    public TreeEdit(StoreReader stored, long zxid, TreeRequest request, boolean hasResults) {
         this(stored, zxid, request, "", hasResults);
     }
 
     /** Starts an edit that records the user {@code writer} in each node whose data it writes. */
-    public TreeEdit(Stored stored, long zxid, TreeRequest request, String writer, boolean hasResults) {
+    public TreeEdit(StoreReader stored, long zxid, TreeRequest request, String writer, boolean hasResults) {
         this.writer = writer;
         this.hasResults = hasResults;
         this.stored = stored;
@@ -92,7 +92,7 @@ public final class TreeEdit {
     /**
      * Returns whether this edit adds a node, or enlarges the data or ACL of one. Longer version numbers do not count.
      */
-    public boolean grows() {
+    public boolean growsStore() {
         return grows;
     }
 
@@ -107,11 +107,11 @@ public final class TreeEdit {
      * @throws TreeException if the operation is rejected; the whole edit must then be discarded
      */
     public TreeOpResult apply(TreeOp op) {
-        Reason.QUOTA_EXCEEDED.unless(readBytes < MAX_READ_BYTES && writtenBytes < MAX_WRITTEN_BYTES);
-        Reason.BAD_ARGUMENTS.unless(TreePaths.isValid(op.getSequential() ? op.getPath() + "0" : op.getPath()));
+        Reason.QUOTA_EXCEEDED.throwUnless(readBytes < MAX_READ_BYTES && writtenBytes < MAX_WRITTEN_BYTES);
+        Reason.BAD_ARGUMENTS.throwUnless(TreePaths.isValid(op.getSequential() ? op.getPath() + "0" : op.getPath()));
         if (op.getHidesRegistry() && op.getType() != TreeOp.Type.CREATE) {
-            Znode node = node(op.getPath());
-            Reason.NO_NODE.unless(node == null || !node.getOfRegistry());
+            Znode node = findNode(op.getPath());
+            Reason.NO_NODE.throwUnless(node == null || !node.getOfRegistry());
         }
         return switch (op.getType()) {
             case CREATE -> create(op);
@@ -123,7 +123,7 @@ public final class TreeEdit {
                 yield TreeOpResult.getDefaultInstance();
             }
             case CHECK -> {
-                requireVersion(op, allowed(op.getPath(), Acls.READ));
+                requireVersion(op, requirePermission(op.getPath(), Acls.READ));
                 yield TreeOpResult.getDefaultInstance();
             }
             case UNRECOGNIZED -> throw new TreeException(Reason.UNIMPLEMENTED);
@@ -131,15 +131,17 @@ public final class TreeEdit {
     }
 
     private TreeOpResult create(TreeOp op) {
-        Reason.BAD_ARGUMENTS.unless(op.getNode().getOwner() == 0 || op.getNode().getOwner() == request.getSession());
+        Reason.BAD_ARGUMENTS.throwUnless(
+                op.getNode().getOwner() == 0 || op.getNode().getOwner() == request.getSession());
         List<ZnodeAcl> acl = aclOf(op);
-        String above = TreePaths.parent(op.getPath());
-        Znode parent = allowed(above, Acls.CREATE);
-        ZnodeChildren siblings = children(above, parent);
-        String path = op.getSequential() ? op.getPath() + tenDigits(siblings.getCreated()) : op.getPath();
-        Reason.NODE_EXISTS.unless(node(path) == null);
-        Reason.NO_CHILDREN_FOR_EPHEMERALS.unless(parent.getOwner() == 0);
-        Reason.UNIMPLEMENTED.unless(!TreePaths.isQuota(path) || hasOldRules()); // ZooKeeper quotas are not enforced.
+        String parentPath = TreePaths.parent(op.getPath());
+        Znode parent = requirePermission(parentPath, Acls.CREATE);
+        ZnodeChildren siblings = readChildCounts(parentPath, parent);
+        String path = op.getSequential() ? op.getPath() + formatSequenceNumber(siblings.getCreated()) : op.getPath();
+        Reason.NODE_EXISTS.throwUnless(findNode(path) == null);
+        Reason.NO_CHILDREN_FOR_EPHEMERALS.throwUnless(parent.getOwner() == 0);
+        Reason.UNIMPLEMENTED.throwUnless(
+                !TreePaths.isQuotaNode(path) || usesLegacyAclRules()); // ZooKeeper quotas are not enforced.
         Znode node = op.getNode().toBuilder()
                 .clearAcl()
                 .addAllAcl(acl)
@@ -149,23 +151,25 @@ public final class TreeEdit {
                 .setCtime(request.getTimeMillis())
                 .setMtime(request.getTimeMillis())
                 .build();
-        count(above, siblings.toBuilder().setCreated(siblings.getCreated() + 1).setPresent(siblings.getPresent() + 1));
+        updateChildCounts(
+                parentPath,
+                siblings.toBuilder().setCreated(siblings.getCreated() + 1).setPresent(siblings.getPresent() + 1));
         grows = true;
         return write(path, node, true);
     }
 
     private List<ZnodeAcl> aclOf(TreeOp op) {
-        List<ZnodeAcl> acl = Acls.resolved(op.getNode().getAclList(), request.getIdentitiesList());
-        Reason.INVALID_ACL.unless(!hasOldRules() || acl.stream().noneMatch(Acls::needsLevel2));
+        List<ZnodeAcl> acl = Acls.resolve(op.getNode().getAclList(), request.getIdentitiesList());
+        Reason.INVALID_ACL.throwUnless(!usesLegacyAclRules() || acl.stream().noneMatch(Acls::needsSecurityFeature));
         return acl;
     }
 
     /** Returns whether the ACL rules of feature level 1 apply, because some members may still run that release. */
-    private boolean hasOldRules() {
+    private boolean usesLegacyAclRules() {
         return !Feature.ZOOKEEPER_SECURITY.isAvailableAt(stored.featureLevel());
     }
 
-    private static String tenDigits(int number) {
+    private static String formatSequenceNumber(int number) {
         return number < 0
                 ? String.format(Locale.ROOT, "%010d", number)
                 : Long.toString(10_000_000_000L + number).substring(1);
@@ -173,28 +177,28 @@ public final class TreeEdit {
 
     private TreeOpResult delete(TreeOp op) {
         String path = op.getPath();
-        Reason.BAD_ARGUMENTS.unless(!TreePaths.BUILT_IN.containsKey(path));
-        allowed(TreePaths.parent(path), Acls.DELETE);
-        Znode node = existing(path);
+        Reason.BAD_ARGUMENTS.throwUnless(!TreePaths.BUILT_IN.containsKey(path));
+        requirePermission(TreePaths.parent(path), Acls.DELETE);
+        Znode node = requireNode(path);
         requireVersion(op, node);
-        Reason.NOT_EMPTY.unless(children(path, node).getPresent() == 0);
+        Reason.NOT_EMPTY.throwUnless(readChildCounts(path, node).getPresent() == 0);
         changes.put(TreePaths.NODES + path, Optional.empty());
         changes.put(TreePaths.CHILDREN + path, Optional.empty());
-        uncount(path);
+        decrementParentChildCount(path);
         return TreeOpResult.getDefaultInstance();
     }
 
     /** Decrements the child count of a deleted node's parent. */
-    public void uncount(String path) {
-        String above = TreePaths.parent(path);
-        ZnodeChildren siblings = children(above, TreePaths.UNWRITTEN);
+    public void decrementParentChildCount(String path) {
+        String parentPath = TreePaths.parent(path);
+        ZnodeChildren siblings = readChildCounts(parentPath, TreePaths.UNWRITTEN);
         if (siblings.getPresent() > 0) {
-            count(above, siblings.toBuilder().setPresent(siblings.getPresent() - 1));
+            updateChildCounts(parentPath, siblings.toBuilder().setPresent(siblings.getPresent() - 1));
         }
     }
 
     private TreeOpResult setData(TreeOp op) {
-        Znode old = allowed(op.getPath(), Acls.WRITE);
+        Znode old = requirePermission(op.getPath(), Acls.WRITE);
         requireVersion(op, old);
         Znode.Builder node = skipLostVersions(old);
         node.clearData()
@@ -211,8 +215,8 @@ public final class TreeEdit {
 
     private TreeOpResult setAcl(TreeOp op) {
         List<ZnodeAcl> acl = aclOf(op);
-        Znode old = allowed(op.getPath(), Acls.ADMIN);
-        Reason.BAD_VERSION.unless(op.getVersion() == -1 || op.getVersion() == old.getAversion());
+        Znode old = requirePermission(op.getPath(), Acls.ADMIN);
+        Reason.BAD_VERSION.throwUnless(op.getVersion() == -1 || op.getVersion() == old.getAversion());
         Znode.Builder node = skipLostVersions(old);
         node.clearAcl().addAllAcl(acl).setAversion(node.getAversion() + 1);
         grows |= sizeOf(acl) > sizeOf(old.getAclList());
@@ -238,8 +242,8 @@ public final class TreeEdit {
     }
 
     private static void requireVersion(TreeOp op, Znode node) {
-        Reason.BAD_VERSION.unless(op.getVersion() == -1 || op.getVersion() == node.getVersion());
-        Reason.BAD_VERSION.unless(op.getMzxid() == 0 || op.getMzxid() == node.getMzxid());
+        Reason.BAD_VERSION.throwUnless(op.getVersion() == -1 || op.getVersion() == node.getVersion());
+        Reason.BAD_VERSION.throwUnless(op.getMzxid() == 0 || op.getMzxid() == node.getMzxid());
     }
 
     private TreeOpResult write(String path, Znode node, boolean isNew) {
@@ -251,7 +255,7 @@ public final class TreeEdit {
                 .setPath(path)
                 .setNode(node.toBuilder().clearData().clearAcl().clearWriter())
                 .setDataLength(node.getData().size())
-                .setChildren(isNew ? TreePaths.firstChildren(path, node) : children(path, node))
+                .setChildren(isNew ? TreePaths.initialChildCounts(path, node) : readChildCounts(path, node))
                 .build();
     }
 
@@ -269,42 +273,44 @@ public final class TreeEdit {
         grows = true;
     }
 
-    private void count(String path, ZnodeChildren.Builder children) {
+    private void updateChildCounts(String path, ZnodeChildren.Builder children) {
         put(path, children.setPzxid(zxid).build());
     }
 
-    private Znode allowed(String path, int permission) {
-        Znode node = existing(path);
+    private Znode requirePermission(String path, int permission) {
+        Znode node = requireNode(path);
         List<ZnodeAcl> identities = request.getIdentitiesList();
-        if (hasOldRules()) { // An IPv6 entry can get into a node through the etcd API.
+        if (usesLegacyAclRules()) { // An IPv6 entry can get into a node through the etcd API.
             identities = identities.stream()
-                    .filter(who -> !who.getScheme().equals("ip") || !IpRange.isV6(who.getId()))
+                    .filter(identity -> !identity.getScheme().equals("ip") || !IpRange.isV6(identity.getId()))
                     .toList();
         }
-        Reason.NO_AUTH.unless(Acls.allows(node, permission, identities));
+        Reason.NO_AUTH.throwUnless(Acls.allows(node, permission, identities));
         return node;
     }
 
-    Znode existing(String path) {
-        Znode node = node(path);
+    Znode requireNode(String path) {
+        Znode node = findNode(path);
         if (node == null) {
             throw new TreeException(Reason.NO_NODE);
         }
         return node;
     }
 
-    @Nullable Znode node(String path) {
+    @Nullable Znode findNode(String path) {
         Znode node = (Znode) read(TreePaths.NODES + path, Znode.parser());
         if (node != null) {
             return node;
         }
-        return path.equals(TreePaths.CONFIG) && hasOldRules() ? TreePaths.UNWRITTEN : TreePaths.builtIn(path);
+        return path.equals(TreePaths.CONFIG) && usesLegacyAclRules()
+                ? TreePaths.UNWRITTEN
+                : TreePaths.builtInNode(path);
     }
 
-    ZnodeChildren children(String path, Znode node) {
+    ZnodeChildren readChildCounts(String path, Znode node) {
         return read(TreePaths.CHILDREN + path, ZnodeChildren.parser()) instanceof ZnodeChildren counted
                 ? counted
-                : TreePaths.firstChildren(path, node);
+                : TreePaths.initialChildCounts(path, node);
     }
 
     private @Nullable MessageLite read(String key, Parser<? extends MessageLite> parser) {
@@ -316,7 +322,7 @@ public final class TreeEdit {
         // must be equal on all members.
         readBytes += value == null || !key.startsWith(TreePaths.NODES) ? 0 : value.length;
         try {
-            return value == null ? null : InPlace.parse(parser, UnsafeByteOperations.unsafeWrap(value));
+            return value == null ? null : ZeroCopyParser.parse(parser, UnsafeByteOperations.unsafeWrap(value));
         } catch (InvalidProtocolBufferException e) {
             return null; // A value that is not a valid record counts as missing.
         }

@@ -48,8 +48,8 @@ public final class TreeException extends RuntimeException {
         }
 
         /** Throws a {@link TreeException} with this reason if the condition is false. */
-        public void unless(boolean holds) {
-            if (!holds) {
+        public void throwUnless(boolean condition) {
+            if (!condition) {
                 throw new TreeException(this);
             }
         }

@@ -48,12 +48,12 @@ public final class TreePaths {
     private TreePaths() {}
 
     /** Returns the initial contents of a {@link #BUILT_IN} node, or null for any other path. */
-    public static @Nullable Znode builtIn(String path) {
+    public static @Nullable Znode builtInNode(String path) {
         return path.equals(CONFIG) ? UNWRITTEN_CONFIG : BUILT_IN.containsKey(path) ? UNWRITTEN : null;
     }
 
     /** Whether ZooKeeper would read the quota of a subtree from this node. */
-    public static boolean isQuota(String path) {
+    public static boolean isQuotaNode(String path) {
         return path.startsWith("/zookeeper/quota/") && path.endsWith("/zookeeper_limits");
     }
 
@@ -63,7 +63,7 @@ public final class TreePaths {
     }
 
     /** The keys of a node's descendants. For the root, they include its own. */
-    public static KeyRange below(String path) {
+    public static KeyRange descendantKeys(String path) {
         return KeyRange.ofPrefix(key(child(path, "")));
     }
 
@@ -76,12 +76,12 @@ public final class TreePaths {
     }
 
     /** Returns the store key of a ZooKeeper session. */
-    public static String session(long id) {
+    public static String sessionKey(long id) {
         return SESSIONS + Long.toHexString(id);
     }
 
     /** Returns the child counts of a node under which no child was ever created or deleted. */
-    public static ZnodeChildren firstChildren(String path, Znode node) {
+    public static ZnodeChildren initialChildCounts(String path, Znode node) {
         return ZnodeChildren.newBuilder()
                 .setPresent(BUILT_IN.getOrDefault(path, 0))
                 .setPzxid(node.getCzxid())
@@ -112,11 +112,11 @@ public final class TreePaths {
                 return false;
             }
         }
-        String closed = path + "/";
+        String withSlash = path + "/";
         return path.equals("/")
                 || (path.startsWith("/")
-                        && !closed.contains("//")
-                        && !closed.contains("/./")
-                        && !closed.contains("/../"));
+                        && !withSlash.contains("//")
+                        && !withSlash.contains("/./")
+                        && !withSlash.contains("/../"));
     }
 }

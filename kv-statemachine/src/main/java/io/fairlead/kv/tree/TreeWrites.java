@@ -19,7 +19,7 @@ public final class TreeWrites {
      * Returns the permissions that ZooKeeper writes require: write access to the nodes that they change, and read
      * access to those that they only check.
      */
-    public static Need need(List<TreeWrite> writes) {
+    public static Need requiredPermissions(List<TreeWrite> writes) {
         return (rights, attached) -> ops(writes).allMatch(op -> isAllowed(op, rights));
     }
 
@@ -35,14 +35,15 @@ public final class TreeWrites {
         KeyRange range = op.getSequential() ? KeyRange.ofPrefix(key) : KeyRange.of(key);
         boolean isCheck = op.getType() == TreeOp.Type.CHECK;
         return (isCheck ? rights.mayRead(range) : rights.mayWrite(range))
-                || holds(op.getServicePrefix(), keys -> rights.mayRead(keys) && (isCheck || rights.mayWrite(keys)))
+                || isPrefixPermitted(
+                        op.getServicePrefix(), keys -> rights.mayRead(keys) && (isCheck || rights.mayWrite(keys)))
                 || (op.getMayBeAncestor()
                         && createsPlainNode(op)
-                        && (rights.mayWriteAny(TreePaths.below(op.getPath()))
-                                || holds(op.getServicesBelow(), rights::mayWriteAny)));
+                        && (rights.mayWriteAny(TreePaths.descendantKeys(op.getPath()))
+                                || isPrefixPermitted(op.getServicesBelow(), rights::mayWriteAny)));
     }
 
-    private static boolean holds(ByteString prefix, Predicate<KeyRange> permission) {
+    private static boolean isPrefixPermitted(ByteString prefix, Predicate<KeyRange> permission) {
         return !prefix.isEmpty() && permission.test(KeyRange.ofPrefix(prefix.toByteArray()));
     }
 
@@ -58,7 +59,7 @@ public final class TreeWrites {
     }
 
     /** Returns whether the writes may enlarge the store. */
-    public static boolean grow(List<TreeWrite> writes) {
+    public static boolean mayGrowStore(List<TreeWrite> writes) {
         return ops(writes).anyMatch(TreeOp::hasNode);
     }
 

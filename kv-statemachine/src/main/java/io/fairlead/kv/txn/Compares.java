@@ -11,9 +11,9 @@ final class Compares {
     private Compares() {}
 
     /** Returns whether all compares hold now. */
-    static boolean allHold(KeySpace keySpace, List<Compare> compares) {
+    static boolean areAllSatisfied(KeySpace keySpace, List<Compare> compares) {
         for (Compare compare : compares) {
-            if (!holds(keySpace, compare)) {
+            if (!isSatisfied(keySpace, compare)) {
                 return false;
             }
         }
@@ -21,7 +21,7 @@ final class Compares {
     }
 
     /** Returns whether a compare holds for every key of its range; a range without keys counts as one absent key. */
-    private static boolean holds(KeySpace keySpace, Compare compare) {
+    private static boolean isSatisfied(KeySpace keySpace, Compare compare) {
         KeyRange range = KeyRange.of(
                 compare.getKey().toByteArray(), compare.getRangeEnd().toByteArray());
         boolean byValue = compare.getTarget() == Compare.CompareTarget.VALUE;
@@ -29,46 +29,46 @@ final class Compares {
         if (range.isSingle()) {
             StoredVersion version = new StoredVersion();
             return keySpace.get(range.from(), 0, byValue, version)
-                    ? holds(compare, version, operand)
-                    : holdsForAbsent(compare);
+                    ? isSatisfied(compare, version, operand)
+                    : isSatisfiedByMissingKey(compare);
         }
         boolean[] any = {false};
         boolean[] all = {true};
         keySpace.scan(range, 0, byValue, version -> {
             any[0] = true;
-            all[0] = holds(compare, version, operand);
+            all[0] = isSatisfied(compare, version, operand);
             return all[0];
         });
-        return any[0] ? all[0] : holdsForAbsent(compare);
+        return any[0] ? all[0] : isSatisfiedByMissingKey(compare);
     }
 
     /**
      * Evaluates a comparison for a missing key. Its version, revisions and lease count as 0, and every value comparison
      * fails.
      */
-    private static boolean holdsForAbsent(Compare compare) {
+    private static boolean isSatisfiedByMissingKey(Compare compare) {
         return switch (compare.getTarget()) {
             case VALUE -> false;
-            case VERSION -> holds(compare, Long.compare(0, compare.getVersion()));
-            case CREATE -> holds(compare, Long.compare(0, compare.getCreateRevision()));
-            case MOD -> holds(compare, Long.compare(0, compare.getModRevision()));
-            case LEASE -> holds(compare, Long.compare(0, compare.getLease()));
-            default -> holds(compare, 0);
+            case VERSION -> isSatisfied(compare, Long.compare(0, compare.getVersion()));
+            case CREATE -> isSatisfied(compare, Long.compare(0, compare.getCreateRevision()));
+            case MOD -> isSatisfied(compare, Long.compare(0, compare.getModRevision()));
+            case LEASE -> isSatisfied(compare, Long.compare(0, compare.getLease()));
+            default -> isSatisfied(compare, 0);
         };
     }
 
-    private static boolean holds(Compare compare, StoredVersion version, byte[] operand) {
+    private static boolean isSatisfied(Compare compare, StoredVersion version, byte[] operand) {
         return switch (compare.getTarget()) {
-            case VALUE -> holds(compare, version.compareValue(operand));
-            case VERSION -> holds(compare, Long.compare(version.version(), compare.getVersion()));
-            case CREATE -> holds(compare, Long.compare(version.createRevision(), compare.getCreateRevision()));
-            case MOD -> holds(compare, Long.compare(version.modRevision(), compare.getModRevision()));
-            case LEASE -> holds(compare, Long.compare(version.lease(), compare.getLease()));
-            default -> holds(compare, 0);
+            case VALUE -> isSatisfied(compare, version.compareValue(operand));
+            case VERSION -> isSatisfied(compare, Long.compare(version.version(), compare.getVersion()));
+            case CREATE -> isSatisfied(compare, Long.compare(version.createRevision(), compare.getCreateRevision()));
+            case MOD -> isSatisfied(compare, Long.compare(version.modRevision(), compare.getModRevision()));
+            case LEASE -> isSatisfied(compare, Long.compare(version.lease(), compare.getLease()));
+            default -> isSatisfied(compare, 0);
         };
     }
 
-    private static boolean holds(Compare compare, int order) {
+    private static boolean isSatisfied(Compare compare, int order) {
         return switch (compare.getResult()) {
             case EQUAL -> order == 0;
             case NOT_EQUAL -> order != 0;

@@ -22,11 +22,11 @@ public final class Txns {
     private static final int RESPONSES = 3;
 
     private final KeySpace keySpace;
-    private final @Nullable WriteOps writing;
+    private final @Nullable WriteOps writeOps;
 
-    private Txns(KeySpace keySpace, @Nullable WriteOps writing) {
+    private Txns(KeySpace keySpace, @Nullable WriteOps writeOps) {
         this.keySpace = keySpace;
-        this.writing = writing;
+        this.writeOps = writeOps;
     }
 
     /**
@@ -43,23 +43,23 @@ public final class Txns {
      *
      * @param out receives the response without its header
      */
-    public static Optional<KvError> write(KeySpace keySpace, WriteOps writing, TxnRequest txn, ProtoWriter out) {
-        return new Txns(keySpace, writing).execute(txn, out);
+    public static Optional<KvError> write(KeySpace keySpace, WriteOps writeOps, TxnRequest txn, ProtoWriter out) {
+        return new Txns(keySpace, writeOps).execute(txn, out);
     }
 
     /** Returns whether the transaction's top-level comparisons succeed in the current state. */
-    public static boolean holds(KeySpace keySpace, TxnRequest txn) {
-        return Compares.allHold(keySpace, txn.getCompareList());
+    public static boolean comparesSucceed(KeySpace keySpace, TxnRequest txn) {
+        return Compares.areAllSatisfied(keySpace, txn.getCompareList());
     }
 
     /** Returns whether an operation of the transaction, in either branch, puts a key. */
-    public static boolean puts(TxnRequest txn) {
-        return puts(txn.getSuccessList()) || puts(txn.getFailureList());
+    public static boolean containsPut(TxnRequest txn) {
+        return containsPut(txn.getSuccessList()) || containsPut(txn.getFailureList());
     }
 
-    private static boolean puts(List<RequestOp> branch) {
+    private static boolean containsPut(List<RequestOp> branch) {
         for (RequestOp op : branch) {
-            if (op.hasRequestPut() || (op.hasRequestTxn() && puts(op.getRequestTxn()))) {
+            if (op.hasRequestPut() || (op.hasRequestTxn() && containsPut(op.getRequestTxn()))) {
                 return true;
             }
         }
@@ -70,16 +70,16 @@ public final class Txns {
      * Returns whether either branch may write far more than the size of the request, because it deletes a range or uses
      * {@code ignore_value}.
      */
-    public static boolean mayChangeMuch(TxnRequest txn) {
-        return mayChangeMuch(txn.getSuccessList()) || mayChangeMuch(txn.getFailureList());
+    public static boolean mayBeLargeWrite(TxnRequest txn) {
+        return mayBeLargeWrite(txn.getSuccessList()) || mayBeLargeWrite(txn.getFailureList());
     }
 
-    private static boolean mayChangeMuch(List<RequestOp> branch) {
+    private static boolean mayBeLargeWrite(List<RequestOp> branch) {
         for (RequestOp op : branch) {
             if ((op.hasRequestDeleteRange()
                             && !op.getRequestDeleteRange().getRangeEnd().isEmpty())
                     || (op.hasRequestPut() && op.getRequestPut().getIgnoreValue())
-                    || (op.hasRequestTxn() && mayChangeMuch(op.getRequestTxn()))) {
+                    || (op.hasRequestTxn() && mayBeLargeWrite(op.getRequestTxn()))) {
                 return true;
             }
         }
@@ -87,14 +87,14 @@ public final class Txns {
     }
 
     /** Returns whether either branch reads at an explicit revision. */
-    public static boolean readsPast(TxnRequest txn) {
-        return readsPast(txn.getSuccessList()) || readsPast(txn.getFailureList());
+    public static boolean readsPastRevision(TxnRequest txn) {
+        return readsPastRevision(txn.getSuccessList()) || readsPastRevision(txn.getFailureList());
     }
 
-    private static boolean readsPast(List<RequestOp> branch) {
+    private static boolean readsPastRevision(List<RequestOp> branch) {
         for (RequestOp op : branch) {
             if ((op.hasRequestRange() && op.getRequestRange().getRevision() > 0)
-                    || (op.hasRequestTxn() && readsPast(op.getRequestTxn()))) {
+                    || (op.hasRequestTxn() && readsPastRevision(op.getRequestTxn()))) {
                 return true;
             }
         }
@@ -102,53 +102,53 @@ public final class Txns {
     }
 
     private Optional<KvError> execute(TxnRequest txn, ProtoWriter out) {
-        Branches branches = Branches.choose(keySpace, txn);
-        Optional<KvError> wrong = check(branches);
-        if (wrong.isEmpty()) {
-            respond(branches, out);
+        ChosenBranches branches = ChosenBranches.choose(keySpace, txn);
+        Optional<KvError> error = check(branches);
+        if (error.isEmpty()) {
+            executeBranch(branches, out);
         }
-        return wrong;
+        return error;
     }
 
-    private Optional<KvError> check(Branches branches) {
+    private Optional<KvError> check(ChosenBranches branches) {
         int nested = 0;
         for (RequestOp op : branches.ops()) {
-            Optional<KvError> wrong = Optional.empty();
+            Optional<KvError> error = Optional.empty();
             if (op.hasRequestRange()) {
-                wrong = RangeQuery.check(keySpace, op.getRequestRange());
+                error = RangeQuery.check(keySpace, op.getRequestRange());
             } else if (op.hasRequestPut()) {
-                wrong = writing().checkInTxn(op.getRequestPut());
+                error = writeOps().checkInTxn(op.getRequestPut());
             } else if (op.hasRequestTxn()) {
-                wrong = check(branches.nested().get(nested++));
+                error = check(branches.nested().get(nested++));
             }
-            if (wrong.isPresent()) {
-                return wrong;
+            if (error.isPresent()) {
+                return error;
             }
         }
         return Optional.empty();
     }
 
-    private void respond(Branches branches, ProtoWriter out) {
-        out.bool(SUCCEEDED, branches.succeeded());
+    private void executeBranch(ChosenBranches branches, ProtoWriter out) {
+        out.writeBool(SUCCEEDED, branches.succeeded());
         int nested = 0;
         for (RequestOp op : branches.ops()) {
             ProtoWriter response = new ProtoWriter(64, out.maxBytes());
             int field = op.getRequestCase().getNumber();
             switch (op.getRequestCase()) {
-                case REQUEST_RANGE -> range(op.getRequestRange(), response);
-                case REQUEST_PUT -> withHeader(response, body -> writing().put(op.getRequestPut(), body));
+                case REQUEST_RANGE -> executeRange(op.getRequestRange(), response);
+                case REQUEST_PUT -> writeWithHeader(response, body -> writeOps().put(op.getRequestPut(), body));
                 case REQUEST_DELETE_RANGE ->
-                    withHeader(response, body -> writing().delete(op.getRequestDeleteRange(), body));
+                    writeWithHeader(response, body -> writeOps().delete(op.getRequestDeleteRange(), body));
                 case REQUEST_TXN -> {
-                    response.header(HEADER, 0); // etcd leaves the header of a nested transaction empty
-                    respond(branches.nested().get(nested++), response);
+                    response.writeMessageHeader(HEADER, 0); // etcd leaves the header of a nested transaction empty
+                    executeBranch(branches.nested().get(nested++), response);
                 }
                 default ->
                     throw new IllegalStateException("a transaction operation without a request passed validation");
             }
-            out.header(RESPONSES, ProtoWriter.messageSize(field, response.size()));
-            out.header(field, response.size());
-            out.raw(response);
+            out.writeMessageHeader(RESPONSES, ProtoWriter.messageSize(field, response.size()));
+            out.writeMessageHeader(field, response.size());
+            out.writeRaw(response);
         }
     }
 
@@ -156,30 +156,30 @@ public final class Txns {
      * Executes a range operation. A read does not change the revision, so the header is written first, which avoids
      * copying the body.
      */
-    private void range(RangeRequest request, ProtoWriter response) {
-        header(response);
-        RangeQuery.answer(keySpace, request, response);
+    private void executeRange(RangeRequest request, ProtoWriter response) {
+        writeHeader(response);
+        RangeQuery.execute(keySpace, request, response);
     }
 
     /** Runs a write operation, and prefixes its response with a header that contains only the resulting revision. */
-    private void withHeader(ProtoWriter response, Body body) {
-        ProtoWriter rest = new ProtoWriter(64, response.maxBytes());
-        body.writeTo(rest);
-        header(response);
-        response.raw(rest);
+    private void writeWithHeader(ProtoWriter response, Body body) {
+        ProtoWriter fields = new ProtoWriter(64, response.maxBytes());
+        body.writeTo(fields);
+        writeHeader(response);
+        response.writeRaw(fields);
     }
 
-    private void header(ProtoWriter response) {
+    private void writeHeader(ProtoWriter response) {
         long revision = keySpace.revision();
-        response.header(HEADER, ProtoWriter.int64Size(HEADER_REVISION, revision));
-        response.int64(HEADER_REVISION, revision);
+        response.writeMessageHeader(HEADER, ProtoWriter.int64Size(HEADER_REVISION, revision));
+        response.writeInt64(HEADER_REVISION, revision);
     }
 
-    private WriteOps writing() {
-        if (writing == null) {
+    private WriteOps writeOps() {
+        if (writeOps == null) {
             throw new IllegalStateException("a read-only transaction attempted to write");
         }
-        return writing;
+        return writeOps;
     }
 
     private interface Body {

@@ -47,7 +47,7 @@ public final class WriteOps {
     }
 
     private Optional<KvError> checkLimits(PutRequest put) {
-        return put.getIgnoreValue() ? Optional.empty() : limits.refusal(writer, put.getKey(), put.getValue());
+        return put.getIgnoreValue() ? Optional.empty() : limits.checkPut(writer, put.getKey(), put.getValue());
     }
 
     private Optional<KvError> checkLease(PutRequest put) {
@@ -97,7 +97,7 @@ public final class WriteOps {
                 });
             }
         }
-        out.int64(DELETED, writer.delete(range));
-        out.raw(previous);
+        out.writeInt64(DELETED, writer.delete(range));
+        out.writeRaw(previous);
     }
 }

@@ -3,11 +3,11 @@ package io.fairlead.kv.wal;
 /** A CRC32C that continues across the files of etcd's log. The JDK's implementation cannot start from a given value. */
 final class RunningChecksum {
     private static final int REVERSED_POLYNOMIAL = 0x82F63B78;
-    private static final int[] TABLE = table();
+    private static final int[] TABLE = buildTable();
 
     private int value;
 
-    private static int[] table() {
+    private static int[] buildTable() {
         int[] table = new int[256];
         for (int i = 0; i < table.length; i++) {
             int crc = i;
@@ -19,7 +19,7 @@ final class RunningChecksum {
         return table;
     }
 
-    void goOnFrom(int other) {
+    void resumeFrom(int other) {
         value = other;
     }
 

@@ -37,14 +37,14 @@ public final class WriteAheadLog {
     private static final long LENGTH_MASK = (1L << 56) - 1;
 
     private final List<Path> files;
-    private final long behind;
-    private final List<LoggedEntry> entries = new ArrayList<>();
+    private final long afterIndex;
+    private final List<EtcdLogEntry> entries = new ArrayList<>();
     private final RunningChecksum checksum = new RunningChecksum();
     private long newestSnapshot;
 
-    private WriteAheadLog(List<Path> files, long behind) {
+    private WriteAheadLog(List<Path> files, long afterIndex) {
         this.files = files;
-        this.behind = behind;
+        this.afterIndex = afterIndex;
     }
 
     private static final class LogRecord {
@@ -60,11 +60,11 @@ public final class WriteAheadLog {
      * @param directory {@code member/wal}
      * @throws IOException if the log is corrupt, or does not reach back to that index
      */
-    public static List<LoggedEntry> readBehind(long index, Path directory) throws IOException {
-        return new WriteAheadLog(files(directory), index).read();
+    public static List<EtcdLogEntry> readEntriesAfter(long index, Path directory) throws IOException {
+        return new WriteAheadLog(listLogFiles(directory), index).read();
     }
 
-    private static List<Path> files(Path directory) throws IOException {
+    private static List<Path> listLogFiles(Path directory) throws IOException {
         try (Stream<Path> listed = Files.list(directory)) {
             List<Path> files = listed.filter(file -> file.toString().endsWith(".wal"))
                     .sorted()
@@ -78,7 +78,7 @@ public final class WriteAheadLog {
 
     /** Throws if a running etcd member holds the lock on the newest log file. */
     public static void requireUnused(Path directory) throws IOException {
-        List<Path> files = files(directory);
+        List<Path> files = listLogFiles(directory);
         Path newest = files.get(files.size() - 1);
         try (FileChannel channel = FileChannel.open(newest, StandardOpenOption.READ);
                 FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
@@ -89,21 +89,21 @@ public final class WriteAheadLog {
         }
     }
 
-    private List<LoggedEntry> read() throws IOException {
+    private List<EtcdLogEntry> read() throws IOException {
         for (Path file : files) {
             read(file);
         }
-        if (newestSnapshot > last()) {
-            throw unfinished(newestSnapshot);
+        if (newestSnapshot > lastIndex()) {
+            throw missingEntriesError(newestSnapshot);
         }
         return entries;
     }
 
-    private long last() {
-        return entries.isEmpty() ? behind : entries.get(entries.size() - 1).index();
+    private long lastIndex() {
+        return entries.isEmpty() ? afterIndex : entries.get(entries.size() - 1).index();
     }
 
-    private static IOException unfinished(long next) {
+    private static IOException missingEntriesError(long next) {
         return new IOException("the etcd database has not reached entry " + next
                 + ", where its log continues: start that etcd member again, and stop it once it serves requests");
     }
@@ -126,7 +126,7 @@ public final class WriteAheadLog {
                 }
                 byte[] bytes = in.readNBytes((int) recordBytes);
                 in.skipNBytes(padding);
-                if (!take(bytes)) {
+                if (!processRecord(bytes)) {
                     if (isLast && isTorn(bytes, offset)) {
                         return;
                     }
@@ -143,27 +143,27 @@ public final class WriteAheadLog {
     }
 
     /** Processes one log record. Returns false if it is malformed or has a wrong checksum. */
-    private boolean take(byte[] bytes) throws IOException {
+    private boolean processRecord(byte[] bytes) throws IOException {
         try {
-            LogRecord found = logRecord(bytes);
+            LogRecord found = parseRecord(bytes);
             if (found.type == CHECKSUM) {
                 boolean isFirst = checksum.value() == 0;
                 if (!isFirst && checksum.value() != found.checksum) {
                     return false;
                 }
-                checksum.goOnFrom(found.checksum);
+                checksum.resumeFrom(found.checksum);
                 return true;
             }
             int before = checksum.value();
             checksum.update(found.data);
             if (checksum.value() != found.checksum) {
-                checksum.goOnFrom(before);
+                checksum.resumeFrom(before);
                 return false;
             }
             if (found.type == ENTRY) {
-                add(entry(found.data));
+                add(parseEntry(found.data));
             } else if (found.type == SNAPSHOT) {
-                newestSnapshot = Math.max(newestSnapshot, number(found.data, 1));
+                newestSnapshot = Math.max(newestSnapshot, readInt64Field(found.data, 1));
             }
             return true;
         } catch (MalformedMessageException e) {
@@ -171,15 +171,15 @@ public final class WriteAheadLog {
         }
     }
 
-    private void add(LoggedEntry entry) throws IOException {
-        if (entry.index() <= behind) {
+    private void add(EtcdLogEntry entry) throws IOException {
+        if (entry.index() <= afterIndex) {
             entries.clear();
             return;
         }
-        if (entry.index() > last() + 1) {
-            throw unfinished(entry.index());
+        if (entry.index() > lastIndex() + 1) {
+            throw missingEntriesError(entry.index());
         }
-        entries.subList((int) (entry.index() - behind - 1), entries.size()).clear();
+        entries.subList((int) (entry.index() - afterIndex - 1), entries.size()).clear();
         entries.add(entry);
     }
 
@@ -195,8 +195,8 @@ public final class WriteAheadLog {
         return false;
     }
 
-    private static LogRecord logRecord(byte[] bytes) {
-        ProtoReader fields = fields(bytes);
+    private static LogRecord parseRecord(byte[] bytes) {
+        ProtoReader fields = newFieldReader(bytes);
         LogRecord found = new LogRecord();
         while (fields.next()) {
             switch (fields.field()) {
@@ -209,19 +209,20 @@ public final class WriteAheadLog {
         return found;
     }
 
-    private static LoggedEntry entry(byte[] bytes) {
-        ProtoReader fields = fields(bytes);
+    private static EtcdLogEntry parseEntry(byte[] bytes) {
+        ProtoReader fields = newFieldReader(bytes);
         byte[] data = {};
         while (fields.next()) {
             if (fields.field() == 4) {
                 data = Arrays.copyOfRange(bytes, fields.offset(), fields.offset() + fields.length());
             }
         }
-        return new LoggedEntry(number(bytes, 3), number(bytes, 2), number(bytes, 1) == 0, data);
+        return new EtcdLogEntry(
+                readInt64Field(bytes, 3), readInt64Field(bytes, 2), readInt64Field(bytes, 1) == 0, data);
     }
 
-    private static long number(byte[] message, int field) {
-        ProtoReader fields = fields(message);
+    private static long readInt64Field(byte[] message, int field) {
+        ProtoReader fields = newFieldReader(message);
         long value = 0;
         while (fields.next()) {
             value = fields.field() == field ? fields.int64() : value;
@@ -229,7 +230,7 @@ public final class WriteAheadLog {
         return value;
     }
 
-    private static ProtoReader fields(byte[] message) {
+    private static ProtoReader newFieldReader(byte[] message) {
         ProtoReader fields = new ProtoReader();
         fields.reset(message, 0, message.length);
         return fields;

@@ -8,17 +8,17 @@ import java.util.Map;
 /**
  * A batch of changes for the watchers of one group, and the messages built from it. Each message is built once for all
  * recipients, and ends at a revision boundary. A single revision is split if the group accepts fragments, and otherwise
- * only if it exceeds {@link Limits#wholeBytes}, the most that is read at a time.
+ * only if it exceeds {@link WatchLimits#maxRevisionBytes}, the most that is read at a time.
  *
  * <p><b>Threads:</b> the watch worker thread only.
  */
 final class EventDelivery {
-    private final Group group;
-    private final Limits limits;
+    private final WatcherGroup group;
+    private final WatchLimits limits;
     private final List<WatchedChange> changes = new ArrayList<>(1);
     private final Map<Integer, Part> parts = new HashMap<>(2);
 
-    EventDelivery(Group group, Limits limits) {
+    EventDelivery(WatcherGroup group, WatchLimits limits) {
         this.group = group;
         this.limits = limits;
     }
@@ -33,40 +33,40 @@ final class EventDelivery {
      * @param to the position up to which the changes are complete, for the header of the last message
      * @return false if the watcher stalled before it received all changes
      */
-    boolean tell(Watcher watcher, Extent to) {
+    boolean deliverTo(Watcher watcher, EndPosition to) {
         int next = 0;
-        while (next < changes.size() && watcher.knows(changes.get(next))) {
+        while (next < changes.size() && watcher.hasReceived(changes.get(next))) {
             next++;
         }
         while (next < changes.size()) {
-            if (!watcher.stream.isReady()) {
-                WatchedChange untold = changes.get(next);
-                watcher.moveTo(untold.revision(), untold.sub());
+            if (!watcher.stream.checkReady()) {
+                WatchedChange undelivered = changes.get(next);
+                watcher.advanceTo(undelivered.revision(), undelivered.subRevision());
                 watcher.stream.stall(watcher);
                 return false;
             }
             Part part = parts.get(next);
             if (part == null) {
-                part = part(next, to);
+                part = buildMessage(next, to);
                 parts.put(next, part);
             }
-            watcher.stream.changed(watcher, part.message, part.end - next);
+            watcher.stream.sendEvents(watcher, part.message, part.end - next);
             next = part.end;
         }
         return true;
     }
 
-    private Part part(int from, Extent to) {
-        int end = end(from);
+    private Part buildMessage(int from, EndPosition to) {
+        int end = findMessageEnd(from);
         long last = changes.get(end - 1).revision();
         boolean isLastRevision = last == changes.get(changes.size() - 1).revision();
-        boolean isCut = end < changes.size() ? changes.get(end).revision() == last : to.isCutIn(last);
+        boolean isFragment = end < changes.size() ? changes.get(end).revision() == last : to.endsWithinRevision(last);
         long revision = isLastRevision ? Math.max(last, to.revision()) : last;
-        return new Part(end, Message.of(changes.subList(from, end), group.withPrevious(), revision, isCut));
+        return new Part(end, WatchMessage.of(changes.subList(from, end), group.withPrevious(), revision, isFragment));
     }
 
     /** Returns the exclusive end index of the message that starts with the change at {@code from}. */
-    private int end(int from) {
+    private int findMessageEnd(int from) {
         long maxBytes = group.maxPartBytes() > 0 ? group.maxPartBytes() : Long.MAX_VALUE;
         int revisions = 0;
         int boundary = from;
@@ -87,5 +87,5 @@ final class EventDelivery {
         return changes.size();
     }
 
-    private record Part(int end, Message message) {}
+    private record Part(int end, WatchMessage message) {}
 }

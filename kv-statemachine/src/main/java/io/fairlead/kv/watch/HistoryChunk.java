@@ -13,19 +13,19 @@ import java.util.List;
  */
 final class HistoryChunk implements ChangeReader.Visitor {
     private final RangeIndex watched;
-    private final Limits limits;
+    private final WatchLimits limits;
     private final ChangeReader reader;
     private final List<WatchedChange> changes = new ArrayList<>();
     private final long compacted;
     private long main;
     private int sub;
     private boolean complete = true;
-    private int seen;
+    private int scanned;
     private int revisions;
     private long bytes;
     private long bytesBefore; // The size of the chunk before the current revision.
 
-    private HistoryChunk(View view, long compacted, RangeIndex watched, Limits limits) {
+    private HistoryChunk(View view, long compacted, RangeIndex watched, WatchLimits limits) {
         this.watched = watched;
         this.limits = limits;
         reader = new ChangeReader(view);
@@ -36,23 +36,23 @@ final class HistoryChunk implements ChangeReader.Visitor {
      * Reads the changes of watched keys from position {@code main.sub}, or from the compacted revision if that is
      * later.
      */
-    static HistoryChunk of(View view, long compacted, RangeIndex watched, Limits limits, long main, int sub) {
-        HistoryChunk reading = new HistoryChunk(view, compacted, watched, limits);
+    static HistoryChunk read(View view, long compacted, RangeIndex watched, WatchLimits limits, long main, int sub) {
+        HistoryChunk chunk = new HistoryChunk(view, compacted, watched, limits);
         boolean isCompacted = main < compacted;
-        reading.reader.read(isCompacted ? compacted : main, isCompacted ? 0 : sub, reading);
-        if (reading.complete) {
-            reading.main = view.state().revision() + 1;
-            reading.sub = 0;
+        chunk.reader.read(isCompacted ? compacted : main, isCompacted ? 0 : sub, chunk);
+        if (chunk.complete) {
+            chunk.main = view.state().revision() + 1;
+            chunk.sub = 0;
         }
-        return reading;
+        return chunk;
     }
 
     @Override
-    public boolean goesOn(long nextMain, int nextSub) {
-        boolean isEnough = nextMain == main
-                ? bytes - bytesBefore > limits.wholeBytes()
-                : seen >= limits.changes() || revisions >= limits.revisions() || bytes > limits.bytes();
-        if (isEnough) {
+    public boolean shouldContinue(long nextMain, int nextSub) {
+        boolean isFull = nextMain == main
+                ? bytes - bytesBefore > limits.maxRevisionBytes()
+                : scanned >= limits.maxScannedChanges() || revisions >= limits.revisions() || bytes > limits.bytes();
+        if (isFull) {
             complete = false;
             sub = nextMain == main ? nextSub : 0;
         }
@@ -60,20 +60,20 @@ final class HistoryChunk implements ChangeReader.Visitor {
             main = nextMain;
             bytesBefore = bytes;
         }
-        seen++;
-        return !isEnough;
+        scanned++;
+        return !isFull;
     }
 
     @Override
-    public boolean wants(byte[] key) {
+    public boolean acceptsKey(byte[] key) {
         return watched.contains(key);
     }
 
     @Override
     public void visit(Change change, int changeSub) {
         WatchedChange found = new WatchedChange(change, changeSub);
-        if (watched.wantsPrevious() && found.lacksPrevious() && change.revision() - 1 >= compacted) {
-            found.setPrevious(reader.previous(change));
+        if (watched.needsPreviousVersions() && found.needsPreviousVersion() && change.revision() - 1 >= compacted) {
+            found.setPrevious(reader.readPreviousVersion(change));
         }
         if (changes.isEmpty() || changes.get(changes.size() - 1).revision() != change.revision()) {
             revisions++;
@@ -87,12 +87,12 @@ final class HistoryChunk implements ChangeReader.Visitor {
     }
 
     /** The oldest revision that could be read. */
-    long compacted() {
+    long compactedRevision() {
         return compacted;
     }
 
     /** Returns the position of the first change after this chunk. */
-    Extent extent() {
-        return new Extent(main, sub);
+    EndPosition endPosition() {
+        return new EndPosition(main, sub);
     }
 }

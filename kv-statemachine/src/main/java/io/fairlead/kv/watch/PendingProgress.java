@@ -23,7 +23,7 @@ final class PendingProgress {
     /**
      * Removes the requests that a progress notification at {@code revision} satisfies. Returns false if there are none.
      */
-    synchronized boolean answer(long revision) {
+    synchronized boolean completeUpTo(long revision) {
         if (revision < lowest) {
             return false;
         }

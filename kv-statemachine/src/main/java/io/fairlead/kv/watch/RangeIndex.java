@@ -25,15 +25,15 @@ final class RangeIndex {
     }
 
     /** Returns whether any watcher has requested previous versions. */
-    boolean wantsPrevious() {
+    boolean needsPreviousVersions() {
         return withPrevious > 0;
     }
 
     /** Returns the indexed group with the same range and options, or null if there is none. */
-    @Nullable Group find(Group like) {
+    @Nullable WatcherGroup find(WatcherGroup probe) {
         Node node = root;
         while (node != null) {
-            int order = like.compareTo(node.group);
+            int order = probe.compareTo(node.group);
             if (order == 0) {
                 return node.group;
             }
@@ -43,12 +43,12 @@ final class RangeIndex {
     }
 
     /** Returns a copy of this index with a group added. The group must not be present. */
-    RangeIndex with(Group group) {
+    RangeIndex with(WatcherGroup group) {
         return new RangeIndex(insert(root, group), withPrevious + (group.withPrevious() ? 1 : 0));
     }
 
     /** Returns a copy of this index with a group removed. The group must be present. */
-    RangeIndex without(Group group) {
+    RangeIndex without(WatcherGroup group) {
         return new RangeIndex(remove(root, group), withPrevious - (group.withPrevious() ? 1 : 0));
     }
 
@@ -58,9 +58,9 @@ final class RangeIndex {
      */
     boolean contains(byte[] key) {
         Node node = root;
-        while (node != null && node.last.endsAfter(key)) {
+        while (node != null && node.maxEnd.endsAfter(key)) {
             Node left = node.left;
-            if (left != null && left.last.endsAfter(key)) {
+            if (left != null && left.maxEnd.endsAfter(key)) {
                 node = left;
             } else if (!node.group.startsAtOrBefore(key)) {
                 return false;
@@ -74,18 +74,18 @@ final class RangeIndex {
     }
 
     /** Visits the groups whose range contains the key. */
-    void forEach(byte[] key, Consumer<Group> visitor) {
+    void forEach(byte[] key, Consumer<WatcherGroup> visitor) {
         visit(root, key, visitor);
     }
 
     /** Visits all groups of watchers. */
-    void forEach(Consumer<Group> visitor) {
+    void forEach(Consumer<WatcherGroup> visitor) {
         visit(root, visitor);
     }
 
-    private static void visit(@Nullable Node start, byte[] key, Consumer<Group> visitor) {
+    private static void visit(@Nullable Node start, byte[] key, Consumer<WatcherGroup> visitor) {
         Node node = start;
-        while (node != null && node.last.endsAfter(key)) {
+        while (node != null && node.maxEnd.endsAfter(key)) {
             visit(node.left, key, visitor);
             if (!node.group.startsAtOrBefore(key)) {
                 return;
@@ -97,46 +97,46 @@ final class RangeIndex {
         }
     }
 
-    private static void visit(@Nullable Node start, Consumer<Group> visitor) {
+    private static void visit(@Nullable Node start, Consumer<WatcherGroup> visitor) {
         for (Node node = start; node != null; node = node.right) {
             visit(node.left, visitor);
             visitor.accept(node.group);
         }
     }
 
-    private static Node insert(@Nullable Node node, Group group) {
+    private static Node insert(@Nullable Node node, WatcherGroup group) {
         if (node == null) {
             return new Node(group, null, null);
         }
         return group.compareTo(node.group) < 0
-                ? balanced(node.group, insert(node.left, group), node.right)
-                : balanced(node.group, node.left, insert(node.right, group));
+                ? rebalance(node.group, insert(node.left, group), node.right)
+                : rebalance(node.group, node.left, insert(node.right, group));
     }
 
-    private static @Nullable Node remove(@Nullable Node node, Group group) {
+    private static @Nullable Node remove(@Nullable Node node, WatcherGroup group) {
         if (node == null) {
             throw new IllegalStateException("internal error: the key range to remove is not in the watch index");
         }
         int order = group.compareTo(node.group);
         if (order < 0) {
-            return balanced(node.group, remove(node.left, group), node.right);
+            return rebalance(node.group, remove(node.left, group), node.right);
         }
         if (order > 0) {
-            return balanced(node.group, node.left, remove(node.right, group));
+            return rebalance(node.group, node.left, remove(node.right, group));
         }
         if (node.left == null || node.right == null) {
             return node.left == null ? node.right : node.left;
         }
-        Group successor = node.right.first();
-        return balanced(successor, node.left, remove(node.right, successor));
+        WatcherGroup successor = node.right.first();
+        return rebalance(successor, node.left, remove(node.right, successor));
     }
 
     /**
      * Creates a node from subtrees whose heights differ by at most 2, rotating if needed to restore the AVL balance.
      */
-    private static Node balanced(Group group, @Nullable Node left, @Nullable Node right) {
-        int slope = height(left) - height(right);
-        if (left != null && slope > 1) {
+    private static Node rebalance(WatcherGroup group, @Nullable Node left, @Nullable Node right) {
+        int balance = height(left) - height(right);
+        if (left != null && balance > 1) {
             Node inner = left.right;
             if (inner != null && height(inner) > height(left.left)) {
                 return new Node(
@@ -144,7 +144,7 @@ final class RangeIndex {
             }
             return new Node(left.group, left.left, new Node(group, inner, right));
         }
-        if (right != null && slope < -1) {
+        if (right != null && balance < -1) {
             Node inner = right.left;
             if (inner != null && height(inner) > height(right.right)) {
                 return new Node(
@@ -162,28 +162,28 @@ final class RangeIndex {
     }
 
     private static final class Node {
-        final Group group;
+        final WatcherGroup group;
         final @Nullable Node left;
         final @Nullable Node right;
-        final Group last; // The group with the greatest range end in this subtree.
+        final WatcherGroup maxEnd; // The group with the greatest range end in this subtree.
         final byte height;
 
-        Node(Group group, @Nullable Node left, @Nullable Node right) {
+        Node(WatcherGroup group, @Nullable Node left, @Nullable Node right) {
             this.group = group;
             this.left = left;
             this.right = right;
             this.height = (byte) (1 + Math.max(height(left), height(right)));
-            Group latest = group;
-            if (left != null && left.last.compareEnd(latest) > 0) {
-                latest = left.last;
+            WatcherGroup latest = group;
+            if (left != null && left.maxEnd.compareEnd(latest) > 0) {
+                latest = left.maxEnd;
             }
-            if (right != null && right.last.compareEnd(latest) > 0) {
-                latest = right.last;
+            if (right != null && right.maxEnd.compareEnd(latest) > 0) {
+                latest = right.maxEnd;
             }
-            this.last = latest;
+            this.maxEnd = latest;
         }
 
-        Group first() {
+        WatcherGroup first() {
             Node node = this;
             while (node.left != null) {
                 node = node.left;

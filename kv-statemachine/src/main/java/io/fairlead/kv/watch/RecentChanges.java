@@ -12,12 +12,12 @@ import java.util.List;
  * <p><b>Threads:</b> the watch worker thread only.
  */
 final class RecentChanges {
-    private final Deque<Batch> batches = new ArrayDeque<>();
+    private final Deque<WatchBatch> batches = new ArrayDeque<>();
     private final long maxBytes;
     private long bytes;
-    private long floor;
+    private long oldestRevision;
 
-    RecentChanges(Limits limits) {
+    RecentChanges(WatchLimits limits) {
         maxBytes = limits.bytes();
     }
 
@@ -26,46 +26,46 @@ final class RecentChanges {
      * versions must be loaded.
      */
     void add(long last, List<WatchedChange> changes) {
-        Batch batch = Batch.of(last, last, changes, null);
+        WatchBatch batch = WatchBatch.of(last, last, changes, null);
         batches.add(batch);
         bytes += batch.bytes();
         while (bytes > maxBytes) {
-            Batch oldest = batches.remove();
+            WatchBatch oldest = batches.remove();
             bytes -= oldest.bytes();
-            floor = oldest.last() + 1;
+            oldestRevision = oldest.lastRevision() + 1;
         }
     }
 
     /** Empties the cache when no watchers remain. */
     void clear() {
         if (!batches.isEmpty()) {
-            forget(batches.getLast().last());
+            discardThrough(batches.getLast().lastRevision());
         }
     }
 
     /** Empties the cache, and records that changes up to {@code revision} must be read from disk. */
-    void forget(long revision) {
+    void discardThrough(long revision) {
         batches.clear();
         bytes = 0;
-        floor = revision + 1;
+        oldestRevision = revision + 1;
     }
 
     /** Returns whether the cache has all watched changes at and after a revision. */
-    boolean reachBackTo(long revision) {
-        return revision >= floor;
+    boolean hasChangesFrom(long revision) {
+        return revision >= oldestRevision;
     }
 
-    List<WatchedChange> from(long revision) {
-        Deque<Batch> since = new ArrayDeque<>();
-        for (Iterator<Batch> back = batches.descendingIterator(); back.hasNext(); ) {
-            Batch batch = back.next();
-            if (batch.last() < revision) {
+    List<WatchedChange> changesFrom(long revision) {
+        Deque<WatchBatch> since = new ArrayDeque<>();
+        for (Iterator<WatchBatch> back = batches.descendingIterator(); back.hasNext(); ) {
+            WatchBatch batch = back.next();
+            if (batch.lastRevision() < revision) {
                 break;
             }
             since.addFirst(batch);
         }
         List<WatchedChange> found = new ArrayList<>();
-        for (Batch batch : since) {
+        for (WatchBatch batch : since) {
             if (batch.changes() != null) {
                 found.addAll(batch.changes());
             }

@@ -24,16 +24,16 @@ public interface WatchListener {
     void created(long watchId, long revision);
 
     /** Called when a watcher was not created because the request is invalid. */
-    void refused(Refusal refusal, long revision);
+    void refused(Refusal rejection, long revision);
 
     /** Called when a watcher was not created because the client has no permission to watch the range. */
-    default void denied(KvError why, long revision) {}
+    default void denied(KvError reason, long revision) {}
 
     /** Called when a watcher was not created because a limit on the number or memory of watchers has been reached. */
     default void tooMany(String limit, long revision) {}
 
     /** Called when a watcher has ended because the client no longer has permission to watch the range. */
-    default void endedByRights(long watchId, KvError why, long revision) {}
+    default void endedByRights(long watchId, KvError reason, long revision) {}
 
     /** Called with the next events of a watcher. */
     void changed(long watchId, WatchEvents events);

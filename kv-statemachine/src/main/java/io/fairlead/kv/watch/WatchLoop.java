@@ -20,35 +20,35 @@ import java.util.function.Consumer;
  */
 final class WatchLoop {
     /** The interval for counting messages to large groups of watchers. Batched events are sent at its end. */
-    static final long REST_NANOS = 10_000_000;
+    static final long BATCHING_INTERVAL_NANOS = 10_000_000;
 
-    private static final int FEW = 8;
+    private static final int MAX_LINEAR_GROUPS = 8;
     private final Worker worker;
-    private final Feed feed;
-    private final Backlog backlog;
-    private final Limits limits;
+    private final ChangeFeed feed;
+    private final CatchUpScheduler catchUp;
+    private final WatchLimits limits;
     private final RecentChanges recent;
-    private final RightsCheck rightsCheck;
-    private final List<Group> concerned = new ArrayList<>();
-    private final Set<Stream> awaitingProgress = new LinkedHashSet<>();
-    private long taken;
-    private long crowdMessages;
+    private final PermissionChecker permissionChecker;
+    private final List<WatcherGroup> groupsWithEvents = new ArrayList<>();
+    private final Set<DefaultWatchStream> awaitingProgress = new LinkedHashSet<>();
+    private long processedRevision;
+    private long largeGroupMessages;
 
-    WatchLoop(Worker worker, Worker disk, Feed feed, Views views, Limits limits) {
+    WatchLoop(Worker worker, Worker disk, ChangeFeed feed, Views views, WatchLimits limits) {
         this.worker = worker;
         this.feed = feed;
         this.limits = limits;
         recent = new RecentChanges(limits);
-        rightsCheck = new RightsCheck(worker);
-        backlog = new Backlog(this, worker, disk, views, limits);
+        permissionChecker = new PermissionChecker(worker);
+        catchUp = new CatchUpScheduler(this, worker, disk, views, limits);
     }
 
     Worker worker() {
         return worker;
     }
 
-    RightsCheck rightsCheck() {
-        return rightsCheck;
+    PermissionChecker permissionChecker() {
+        return permissionChecker;
     }
 
     RangeIndex index() {
@@ -57,7 +57,7 @@ final class WatchLoop {
 
     /** Releases the retained views. Call it after the worker is closed. */
     void close() {
-        backlog.close();
+        catchUp.close();
     }
 
     /** Returns the revisions of the store's latest published view. */
@@ -66,136 +66,136 @@ final class WatchLoop {
     }
 
     /** Delivers all queued changes to the live watchers, and returns the revision up to which they are now current. */
-    long tellNews() {
+    long deliverEvents() {
         assert worker.isCurrent();
-        feed.awoken();
-        long handled = feed.handled();
-        long untoldBytes = 0;
-        for (Batch batch = feed.poll(); batch != null; batch = feed.poll()) {
-            take(batch);
-            untoldBytes += batch.bytes();
-            if (untoldBytes > limits.messageBytes()) {
-                untoldBytes = 0;
-                tellLive();
+        feed.clearWakeUpFlag();
+        long queuedRevision = feed.queuedRevision();
+        long undeliveredBytes = 0;
+        for (WatchBatch batch = feed.poll(); batch != null; batch = feed.poll()) {
+            processBatch(batch);
+            undeliveredBytes += batch.bytes();
+            if (undeliveredBytes > limits.messageBytes()) {
+                undeliveredBytes = 0;
+                deliverToLiveWatchers();
             }
         }
-        tellLive();
-        backlog.serve();
+        deliverToLiveWatchers();
+        catchUp.startNextRead();
         // Do not read the feed's revision again: it may include a commit whose events have not been delivered yet.
-        return Math.max(handled, taken);
+        return Math.max(queuedRevision, processedRevision);
     }
 
     /** Delivers new changes, then answers the progress requests that can be answered. */
     void onWakeUp() {
-        long revision = tellNews();
+        long revision = deliverEvents();
         if (!awaitingProgress.isEmpty()) {
-            awaitingProgress.removeIf(stream -> !stream.answerPendingProgress(revision));
+            awaitingProgress.removeIf(stream -> !stream.sendPendingProgress(revision));
             feed.wakeOnEveryCommit(!awaitingProgress.isEmpty());
         }
     }
 
     /** Checks the pending progress requests of a stream soon, and after every commit until they are answered. */
-    void awaitProgress(Stream stream) {
+    void awaitProgress(DefaultWatchStream stream) {
         awaitingProgress.add(stream);
         feed.wakeOnEveryCommit(true);
-        feed.wake();
+        feed.wakeWorker();
     }
 
-    private void take(Batch batch) {
-        taken = batch.last();
+    private void processBatch(WatchBatch batch) {
+        processedRevision = batch.lastRevision();
         List<WatchedChange> changes = batch.changes();
-        if (changes != null && readPrevious(batch, changes)) {
+        if (changes != null && loadPreviousVersions(batch, changes)) {
             for (WatchedChange change : changes) {
-                index().forEach(change.key(), group -> collect(group, change));
+                index().forEach(change.key(), group -> addToDelivery(group, change));
             }
-            recent.add(batch.last(), changes);
-            backlog.follow(batch);
+            recent.add(batch.lastRevision(), changes);
+            catchUp.retainIfCatchingUp(batch);
             return;
         }
-        tellLive(); // Deliver earlier batches first, to keep events in order.
+        deliverToLiveWatchers(); // Deliver earlier batches first, to keep events in order.
         if (changes == null) {
-            index().forEach(group -> fallBehind(group, batch));
+            index().forEach(group -> startCatchUp(group, batch));
         } else {
-            changes.forEach(change -> index().forEach(change.key(), group -> fallBehind(group, batch)));
+            changes.forEach(change -> index().forEach(change.key(), group -> startCatchUp(group, batch)));
         }
-        recent.forget(batch.last());
-        backlog.keep(batch);
+        recent.discardThrough(batch.lastRevision());
+        catchUp.retainBatch(batch);
     }
 
     /**
      * Loads the previous versions that watchers need for a batch. Returns false if that would block the worker for too
      * long.
      */
-    private boolean readPrevious(Batch batch, List<WatchedChange> changes) {
+    private boolean loadPreviousVersions(WatchBatch batch, List<WatchedChange> changes) {
         View view = batch.view();
         if (view == null) {
             return true; // Any watcher that needs previous versions was created after this batch.
         }
-        PreviousVersions previous = new PreviousVersions(view, limits);
-        boolean[] isTooMuch = new boolean[1];
+        PreviousVersionLoader previous = new PreviousVersionLoader(view, limits);
+        boolean[] isOverBudget = new boolean[1];
         for (WatchedChange change : changes) {
-            index().forEach(change.key(), group -> isTooMuch[0] |= group.withPrevious() && !previous.read(change));
+            index().forEach(change.key(), group -> isOverBudget[0] |= group.withPrevious() && !previous.read(change));
         }
-        return !isTooMuch[0];
+        return !isOverBudget[0];
     }
 
-    private void collect(Group group, WatchedChange change) {
-        if (group.wants(change)) {
-            EventDelivery telling = group.telling();
-            if (telling == null) {
-                telling = new EventDelivery(group, limits);
-                group.setTelling(telling);
-                concerned.add(group);
+    private void addToDelivery(WatcherGroup group, WatchedChange change) {
+        if (group.acceptsEventType(change)) {
+            EventDelivery delivery = group.pendingDelivery();
+            if (delivery == null) {
+                delivery = new EventDelivery(group, limits);
+                group.setPendingDelivery(delivery);
+                groupsWithEvents.add(group);
             }
-            telling.add(change);
+            delivery.add(change);
         }
     }
 
-    private void tellLive() {
-        for (Group group : concerned) {
-            EventDelivery telling = group.telling();
-            group.setTelling(null);
-            if (group.size() >= limits.crowd()) {
-                countCrowdMessages(group.size());
+    private void deliverToLiveWatchers() {
+        for (WatcherGroup group : groupsWithEvents) {
+            EventDelivery delivery = group.pendingDelivery();
+            group.setPendingDelivery(null);
+            if (group.size() >= limits.largeGroupSize()) {
+                countLargeGroupMessages(group.size());
             }
-            if (telling != null) {
+            if (delivery != null) {
                 group.forEach(watcher -> {
                     if (watcher.state() == Watcher.State.LIVE) {
-                        telling.tell(watcher, Extent.OF_CHANGES);
+                        delivery.deliverTo(watcher, EndPosition.LAST_CHANGE);
                     }
                 });
             }
         }
-        concerned.clear();
+        groupsWithEvents.clear();
     }
 
-    private void countCrowdMessages(int count) {
-        if (crowdMessages == 0) {
-            worker.schedule(REST_NANOS, this::endRest);
+    private void countLargeGroupMessages(int count) {
+        if (largeGroupMessages == 0) {
+            worker.schedule(BATCHING_INTERVAL_NANOS, this::endBatchingInterval);
         }
-        crowdMessages += count;
-        if (crowdMessages >= limits.crowdMessages()) {
-            feed.rest();
+        largeGroupMessages += count;
+        if (largeGroupMessages >= limits.batchingThreshold()) {
+            feed.startBatching();
         }
     }
 
-    private void endRest() {
-        crowdMessages = 0;
-        feed.endRest();
-        tellNews();
+    private void endBatchingInterval() {
+        largeGroupMessages = 0;
+        feed.stopBatching();
+        deliverEvents();
     }
 
     /** Notifies the feed that no watcher needs the views of the processed batches any more. */
-    void caughtUp() {
-        feed.caughtUp(taken);
+    void markCaughtUp() {
+        feed.markCaughtUp(processedRevision);
     }
 
     /** Switches a group's live watchers to catching up from disk, for a batch that cannot be delivered from memory. */
-    private void fallBehind(Group group, Batch batch) {
+    private void startCatchUp(WatcherGroup group, WatchBatch batch) {
         group.forEach(watcher -> {
-            if (watcher.state() == Watcher.State.LIVE && watcher.main() <= batch.last()) {
-                watcher.moveTo(batch.after() + 1, 0);
-                backlog.add(watcher);
+            if (watcher.state() == Watcher.State.LIVE && watcher.nextRevision() <= batch.lastRevision()) {
+                watcher.advanceTo(batch.baseRevision() + 1, 0);
+                catchUp.add(watcher);
             }
         });
     }
@@ -204,26 +204,27 @@ final class WatchLoop {
      * Returns the group for a range and its options, and registers it if it is new. The applier queues its changes from
      * then on.
      */
-    Group group(WatchSpec spec) {
-        Group wanted = new Group(spec);
-        Group known = index().find(wanted);
-        if (known != null) {
-            return known;
+    WatcherGroup getOrCreateGroup(WatchSpec spec) {
+        WatcherGroup created = new WatcherGroup(spec);
+        WatcherGroup existing = index().find(created);
+        if (existing != null) {
+            return existing;
         }
-        feed.publish(index().with(wanted));
-        wanted.setSince(state().revision());
-        return wanted;
+        feed.publish(index().with(created));
+        created.setRegisteredRevision(state().revision());
+        return created;
     }
 
     /** Lists the client watchers that overlap a range. The server's own watchers are excluded. */
-    List<WatcherStatus> watching(KeyRange range, int most) {
+    List<WatcherStatus> listWatchers(KeyRange range, int maxCount) {
         List<WatcherStatus> found = new ArrayList<>();
         index().forEach(group -> {
-            if (found.size() < most && group.range().meets(range)) {
+            if (found.size() < maxCount && group.range().meets(range)) {
                 group.forEach(watcher -> {
                     WatchRights rights = watcher.stream.rights();
-                    if (found.size() < most && !rights.address().isEmpty() && rights.mayReadAny(range)) {
-                        found.add(new WatcherStatus(group.range(), told(watcher), rights.user(), rights.address()));
+                    if (found.size() < maxCount && !rights.address().isEmpty() && rights.mayReadAny(range)) {
+                        found.add(new WatcherStatus(
+                                group.range(), deliveredRevision(watcher), rights.user(), rights.address()));
                     }
                 });
             }
@@ -235,18 +236,18 @@ final class WatchLoop {
      * Returns the revision up to which a watcher has all events. A live watcher is current, even though its stored
      * position does not advance.
      */
-    private long told(Watcher watcher) {
+    private long deliveredRevision(Watcher watcher) {
         return watcher.state() == Watcher.State.LIVE
-                ? Math.max(watcher.main() - 1, state().revision())
-                : watcher.main() - 1;
+                ? Math.max(watcher.nextRevision() - 1, state().revision())
+                : watcher.nextRevision() - 1;
     }
 
     /** Ends a watcher, and removes its group from the index if that is now empty. */
     void remove(Watcher watcher) {
-        watcher.become(Watcher.State.ENDED);
+        watcher.setState(Watcher.State.ENDED);
         watcher.stream.counters().addWatchers(-1);
-        watcher.place.leave().run();
-        Group group = watcher.group;
+        watcher.slot.leave().run();
+        WatcherGroup group = watcher.group;
         group.remove(watcher);
         if (group.isEmpty()) {
             feed.publish(index().without(group));
@@ -257,9 +258,9 @@ final class WatchLoop {
     }
 
     /** Cancels a watcher whose next revision was compacted, unless it has already ended. */
-    void overtaken(Watcher watcher, long compactedRevision) {
+    void cancelAsCompacted(Watcher watcher, long compactedRevision) {
         if (watcher.state() != Watcher.State.ENDED) {
-            watcher.stream.overtaken(watcher, compactedRevision);
+            watcher.stream.cancelAsCompacted(watcher, compactedRevision);
         }
     }
 
@@ -271,60 +272,64 @@ final class WatchLoop {
         long last = state().skipped().last();
         List<Watcher> watchers = new ArrayList<>();
         index().forEach(group -> group.forEach(watchers::add));
-        watchers.stream().filter(watcher -> watcher.main() <= last).forEach(watcher -> overtaken(watcher, last + 1));
+        watchers.stream()
+                .filter(watcher -> watcher.nextRevision() <= last)
+                .forEach(watcher -> cancelAsCompacted(watcher, last + 1));
     }
 
     /** Resumes watchers from their positions, using the cache of recent changes if possible and the disk otherwise. */
-    void goOn(List<Watcher> watchers) {
-        List<Watcher> near = new ArrayList<>();
+    void resumeWatchers(List<Watcher> watchers) {
+        List<Watcher> cached = new ArrayList<>();
         long first = Long.MAX_VALUE;
         for (Watcher watcher : watchers) {
-            if (watcher.main() > watcher.group.since() && recent.reachBackTo(watcher.main())) {
-                near.add(watcher);
-                first = Math.min(first, watcher.main());
+            if (watcher.nextRevision() > watcher.group.registeredRevision()
+                    && recent.hasChangesFrom(watcher.nextRevision())) {
+                cached.add(watcher);
+                first = Math.min(first, watcher.nextRevision());
             } else if (watcher.state() != Watcher.State.ENDED) {
-                backlog.add(watcher);
+                catchUp.add(watcher);
             }
         }
-        if (!near.isEmpty()) {
-            tell(near, recent.from(first), Extent.OF_CHANGES).forEach(told -> told.become(Watcher.State.LIVE));
+        if (!cached.isEmpty()) {
+            deliverChanges(cached, recent.changesFrom(first), EndPosition.LAST_CHANGE)
+                    .forEach(served -> served.setState(Watcher.State.LIVE));
             if (!awaitingProgress.isEmpty()) {
-                feed.wake();
+                feed.wakeWorker();
             }
         }
-        backlog.serve();
+        catchUp.startNextRead();
     }
 
     /** Sends each watcher the matching changes that it has not received. Returns the watchers that did not stall. */
-    List<Watcher> tell(List<Watcher> watchers, List<WatchedChange> changes, Extent extent) {
-        List<Group> groups = new ArrayList<>();
+    List<Watcher> deliverChanges(List<Watcher> watchers, List<WatchedChange> changes, EndPosition extent) {
+        List<WatcherGroup> groups = new ArrayList<>();
         for (Watcher watcher : watchers) {
-            if (watcher.group.telling() == null) {
-                watcher.group.setTelling(new EventDelivery(watcher.group, limits));
+            if (watcher.group.pendingDelivery() == null) {
+                watcher.group.setPendingDelivery(new EventDelivery(watcher.group, limits));
                 groups.add(watcher.group);
             }
         }
         for (WatchedChange change : changes) {
-            Consumer<Group> adding = group -> {
-                EventDelivery telling = group.telling();
-                if (telling != null && group.wants(change)) {
-                    telling.add(change);
+            Consumer<WatcherGroup> adding = group -> {
+                EventDelivery delivery = group.pendingDelivery();
+                if (delivery != null && group.acceptsEventType(change)) {
+                    delivery.add(change);
                 }
             };
-            if (groups.size() > FEW) {
+            if (groups.size() > MAX_LINEAR_GROUPS) {
                 index().forEach(change.key(), adding);
             } else {
-                groups.stream().filter(group -> group.has(change.key())).forEach(adding);
+                groups.stream().filter(group -> group.containsKey(change.key())).forEach(adding);
             }
         }
-        List<Watcher> told = new ArrayList<>();
+        List<Watcher> served = new ArrayList<>();
         for (Watcher watcher : watchers) {
-            EventDelivery telling = watcher.group.telling();
-            if (telling != null && watcher.state() != Watcher.State.ENDED && telling.tell(watcher, extent)) {
-                told.add(watcher);
+            EventDelivery delivery = watcher.group.pendingDelivery();
+            if (delivery != null && watcher.state() != Watcher.State.ENDED && delivery.deliverTo(watcher, extent)) {
+                served.add(watcher);
             }
         }
-        groups.forEach(group -> group.setTelling(null));
-        return told;
+        groups.forEach(group -> group.setPendingDelivery(null));
+        return served;
     }
 }

@@ -65,8 +65,8 @@ public interface WatchRights {
         static final Place FREE = new Place("", () -> {});
 
         /** Returns a failed reservation with the given reason. */
-        public static Place none(String why) {
-            return new Place(why, () -> {});
+        public static Place none(String reason) {
+            return new Place(reason, () -> {});
         }
     }
 }

@@ -32,13 +32,13 @@ final class WatchedChange {
         return change.revision();
     }
 
-    int sub() {
+    int subRevision() {
         return sub;
     }
 
     /** Returns whether the key had a previous version that has not been loaded yet. */
-    boolean lacksPrevious() {
-        return change.endedMain() != 0 && previous == null;
+    boolean needsPreviousVersion() {
+        return change.previousRevision() != 0 && previous == null;
     }
 
     /** Returns the key's serialized previous version, or null if there was none or it is not loaded. */
@@ -52,8 +52,8 @@ final class WatchedChange {
 
     /** Returns the approximate memory size of this change. */
     long bytes() {
-        byte[] ended = previous;
+        byte[] previousVersion = previous;
         long bytes = OVERHEAD_BYTES + change.key().length;
-        return bytes + change.keyValue().length + (ended == null ? 0 : ended.length);
+        return bytes + change.keyValue().length + (previousVersion == null ? 0 : previousVersion.length);
     }
 }

@@ -20,10 +20,10 @@ final class Watcher {
         ENDED
     }
 
-    final Stream stream;
-    final Group group;
+    final DefaultWatchStream stream;
+    final WatcherGroup group;
     final long id;
-    final WatchRights.Place place;
+    final WatchRights.Place slot;
     final boolean reportsProgress;
 
     @Nullable Watcher previous;
@@ -31,19 +31,19 @@ final class Watcher {
     @Nullable Watcher next;
 
     /** The compacted revision to report when the watcher's stream is ready again; 0 if there is none. */
-    long overtakenAt;
+    long pendingCompactedRevision;
 
     private State state = State.LIVE;
-    private long main;
-    private int sub;
-    private boolean future;
-    private boolean told;
+    private long nextRevision;
+    private int nextSubRevision;
+    private boolean startsInFuture;
+    private boolean hadEvents;
 
-    Watcher(Stream stream, Group group, long id, WatchRights.Place place, boolean reportsProgress) {
+    Watcher(DefaultWatchStream stream, WatcherGroup group, long id, WatchRights.Place slot, boolean reportsProgress) {
         this.stream = stream;
         this.group = group;
         this.id = id;
-        this.place = place;
+        this.slot = slot;
         this.reportsProgress = reportsProgress;
     }
 
@@ -51,11 +51,11 @@ final class Watcher {
         return state;
     }
 
-    void become(State next) {
+    void setState(State next) {
         if (state != State.ENDED) {
-            stream.counters().addSlow((isSlow(next) ? 1 : 0) - (isSlow(state) ? 1 : 0));
+            stream.counters().addSlowWatchers((isSlow(next) ? 1 : 0) - (isSlow(state) ? 1 : 0));
             state = next;
-            stream.setLagging(this, isSlow(next) || (future && next == State.LIVE));
+            stream.setLagging(this, isSlow(next) || (startsInFuture && next == State.LIVE));
         }
     }
 
@@ -64,30 +64,31 @@ final class Watcher {
     }
 
     /** Returns the revision from which delivery continues. It does not advance while the watcher is live. */
-    long main() {
-        return main;
+    long nextRevision() {
+        return nextRevision;
     }
 
     /** Returns the sub-revision from which delivery continues. */
-    int sub() {
-        return sub;
+    int nextSubRevision() {
+        return nextSubRevision;
     }
 
     /** Records that the watcher has received all events before this position. The position never moves back. */
-    void moveTo(long newMain, int newSub) {
-        if (newMain > main || (newMain == main && newSub > sub)) {
-            main = newMain;
-            sub = newSub;
+    void advanceTo(long newMain, int newSub) {
+        if (newMain > nextRevision || (newMain == nextRevision && newSub > nextSubRevision)) {
+            nextRevision = newMain;
+            nextSubRevision = newSub;
         }
     }
 
-    boolean knows(WatchedChange change) {
-        return change.revision() < main || (change.revision() == main && change.sub() < sub);
+    boolean hasReceived(WatchedChange change) {
+        return change.revision() < nextRevision
+                || (change.revision() == nextRevision && change.subRevision() < nextSubRevision);
     }
 
     /** Marks a watcher whose start revision the store has not reached yet. */
-    void awaitFuture() {
-        future = true;
+    void markStartsInFuture() {
+        startsInFuture = true;
         stream.setLagging(this, true);
     }
 
@@ -95,22 +96,22 @@ final class Watcher {
      * Returns whether the watcher is live and current at {@code revision}. Ends its wait for a future start revision
      * once that is reached.
      */
-    boolean isInSync(long revision) {
-        if (future && main <= revision + 1) {
-            future = false;
+    boolean checkInSync(long revision) {
+        if (startsInFuture && nextRevision <= revision + 1) {
+            startsInFuture = false;
         }
-        return state == State.LIVE && !future;
+        return state == State.LIVE && !startsInFuture;
     }
 
     /** Records that the watcher received events, so that it needs no periodic progress notification. */
-    void setTold() {
-        told = true;
+    void markEventsSent() {
+        hadEvents = true;
     }
 
     /** Returns whether the watcher has received events since the last call. */
-    boolean takeTold() {
-        boolean was = told;
-        told = false;
-        return was;
+    boolean getAndClearEventsSent() {
+        boolean result = hadEvents;
+        hadEvents = false;
+        return result;
     }
 }

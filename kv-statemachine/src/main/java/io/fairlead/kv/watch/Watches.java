@@ -23,15 +23,15 @@ public final class Watches implements AutoCloseable {
     public static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     private final Views views;
-    private final Feed feed;
-    private final Counters counters = new Counters();
+    private final ChangeFeed feed;
+    private final WatchCounters counters = new WatchCounters();
     private final AtomicLong opened = new AtomicLong();
-    private volatile @Nullable Running running;
+    private volatile @Nullable RunningState running;
 
     /** Creates the watch service for the store that {@code views} belongs to. */
     public Watches(Views views) {
         this.views = views;
-        feed = new Feed(views);
+        feed = new ChangeFeed(views);
     }
 
     /** Starts the service with the default progress interval. See {@link #start(Workers, Duration)}. */
@@ -47,15 +47,15 @@ public final class Watches implements AutoCloseable {
      *     adds up to 10%
      */
     public void start(Workers workers, Duration progressInterval) {
-        start(workers, progressInterval, Limits.USUAL);
+        start(workers, progressInterval, WatchLimits.DEFAULT);
     }
 
-    void start(Workers workers, Duration progressInterval, Limits limits) {
+    void start(Workers workers, Duration progressInterval, WatchLimits limits) {
         Worker worker = workers.start("kv-watch");
         Worker disk = workers.start("kv-watch-disk");
         WatchLoop loop = new WatchLoop(worker, disk, feed, views, limits);
         feed.start(limits, () -> worker.execute(loop::onWakeUp));
-        running = new Running(loop, worker, disk, progressInterval.toNanos());
+        running = new RunningState(loop, worker, disk, progressInterval.toNanos());
     }
 
     /** Opens an empty stream that may watch all keys. */
@@ -70,17 +70,17 @@ public final class Watches implements AutoCloseable {
 
     /** Opens a stream for the server's own use. It may watch all keys and is not included in the statistics. */
     public WatchStream openOwn(WatchListener listener) {
-        return open(listener, WatchRights.ALL, new Counters());
+        return open(listener, WatchRights.ALL, new WatchCounters());
     }
 
-    private WatchStream open(WatchListener listener, WatchRights rights, Counters counters) {
-        Running now = running;
-        if (now == null) {
+    private WatchStream open(WatchListener listener, WatchRights rights, WatchCounters counters) {
+        RunningState current = running;
+        if (current == null) {
             throw new IllegalStateException("cannot open a watch stream before start() is called");
         }
         // Add jitter, so that streams that were opened together do not all report progress at the same time.
-        long spread = now.progressNanos / 10 * (opened.getAndIncrement() * 7 % 100) / 100;
-        return new Stream(now.loop, listener, rights, now.progressNanos + spread, counters);
+        long jitter = current.progressNanos / 10 * (opened.getAndIncrement() * 7 % 100) / 100;
+        return new DefaultWatchStream(current.loop, listener, rights, current.progressNanos + jitter, counters);
     }
 
     /** Returns the current statistics, which are approximate. */
@@ -91,15 +91,15 @@ public final class Watches implements AutoCloseable {
     /**
      * Lists the watchers whose range overlaps {@code range}, excluding the server's own.
      *
-     * @param most the maximum number of watchers to return
+     * @param maxCount the maximum number of watchers to return
      */
-    public CompletionStage<List<WatcherStatus>> watching(KeyRange range, int most) {
-        Running now = running;
-        if (now == null) {
+    public CompletionStage<List<WatcherStatus>> watching(KeyRange range, int maxCount) {
+        RunningState current = running;
+        if (current == null) {
             return CompletableFuture.completedFuture(List.of());
         }
         CompletableFuture<List<WatcherStatus>> found = new CompletableFuture<>();
-        now.worker.execute(() -> found.complete(now.loop.watching(range, most)));
+        current.worker.execute(() -> found.complete(current.loop.listWatchers(range, maxCount)));
         return found;
     }
 
@@ -108,14 +108,14 @@ public final class Watches implements AutoCloseable {
      * the batch completes.
      */
     public void committed(ChangeBatch changes) {
-        feed.committed(changes);
+        feed.onCommitted(changes);
     }
 
     /**
      * Reports that a snapshot, possibly of a much later state, has replaced the store. Called on the applier thread.
      */
     public void restored() {
-        feed.restored();
+        feed.onSnapshotRestored();
     }
 
     /**
@@ -123,9 +123,9 @@ public final class Watches implements AutoCloseable {
      * the applier thread.
      */
     public void skipped() {
-        Running now = running;
-        if (now != null) {
-            now.worker.execute(now.loop::endWatchersBeforeSkip);
+        RunningState current = running;
+        if (current != null) {
+            current.worker.execute(current.loop::endWatchersBeforeSkip);
         }
     }
 
@@ -134,7 +134,7 @@ public final class Watches implements AutoCloseable {
      */
     @Override
     public void close() {
-        Running last = running;
+        RunningState last = running;
         if (last != null) {
             last.disk.close();
             last.worker.close();
@@ -143,5 +143,5 @@ public final class Watches implements AutoCloseable {
         feed.close();
     }
 
-    private record Running(WatchLoop loop, Worker worker, Worker disk, long progressNanos) {}
+    private record RunningState(WatchLoop loop, Worker worker, Worker disk, long progressNanos) {}
 }

@@ -32,16 +32,16 @@ public final class ProtoReader {
         if (position >= end) {
             return false;
         }
-        long tag = varint();
+        long tag = readVarint();
         field = (int) (tag >>> 3);
         wireType = (int) tag & 7;
         if (field == 0) {
             throw new MalformedMessageException("invalid protobuf field number 0");
         }
         if (wireType == VARINT) {
-            number = varint();
+            number = readVarint();
         } else if (wireType == LENGTH_DELIMITED) {
-            long size = varint();
+            long size = readVarint();
             if (size < 0 || size > end - position) {
                 throw new MalformedMessageException(
                         "a field of " + size + " bytes extends past the end of the message");
@@ -95,7 +95,7 @@ public final class ProtoReader {
         position += count;
     }
 
-    private long varint() {
+    private long readVarint() {
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
             if (position >= end) {

@@ -19,7 +19,7 @@ public final class ProtoWriter {
     /** The maximum size of a Java array. */
     private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
 
-    private static final int KEPT_BYTES = 1 << 20;
+    private static final int MAX_RETAINED_BYTES = 1 << 20;
     private static final byte[] NOTHING = {};
 
     private byte[] buffer;
@@ -61,7 +61,7 @@ public final class ProtoWriter {
 
     /** Empties the writer and sets a new size limit. The buffer is reused unless it has grown very large. */
     public void clear(int newMaxBytes) {
-        if (buffer.length > KEPT_BYTES) {
+        if (buffer.length > MAX_RETAINED_BYTES) {
             buffer = NOTHING;
         }
         size = 0;
@@ -85,40 +85,40 @@ public final class ProtoWriter {
      */
     public void reserve(int more) {
         if ((long) size + more <= maxBytes) {
-            ensure(more);
+            ensureCapacity(more);
         }
     }
 
     /** Writes an integer field, unless it is 0. */
-    public void int64(int field, long value) {
-        if (value != 0 && (hasRoomForNumber() || ensure(int64Size(field, value)))) {
-            tag(field, VARINT);
-            varint(value);
+    public void writeInt64(int field, long value) {
+        if (value != 0 && (hasCapacityForVarint() || ensureCapacity(int64Size(field, value)))) {
+            writeTag(field, VARINT);
+            writeVarint(value);
         }
     }
 
     /** Writes a boolean field, unless it is false. */
-    public void bool(int field, boolean value) {
-        int64(field, value ? 1 : 0);
+    public void writeBool(int field, boolean value) {
+        writeInt64(field, value ? 1 : 0);
     }
 
     /** Writes a bytes field, unless it is empty. */
-    public void bytes(int field, byte[] source, int offset, int length) {
+    public void writeBytes(int field, byte[] source, int offset, int length) {
         if (length != 0) {
-            message(field, source, offset, length);
+            writeMessage(field, source, offset, length);
         }
     }
 
     /** Writes a bytes field, unless it is empty. */
-    public void bytes(int field, byte[] source) {
-        bytes(field, source, 0, source.length);
+    public void writeBytes(int field, byte[] source) {
+        writeBytes(field, source, 0, source.length);
     }
 
     /** Writes a bytes field, unless it is empty. */
-    public void bytes(int field, ByteString source) {
+    public void writeBytes(int field, ByteString source) {
         if (!source.isEmpty()) {
-            header(field, source.size());
-            if (ensure(source.size())) {
+            writeMessageHeader(field, source.size());
+            if (ensureCapacity(source.size())) {
                 source.copyTo(buffer, size);
                 size += source.size();
             }
@@ -126,33 +126,33 @@ public final class ProtoWriter {
     }
 
     /** Writes an embedded message, even if it is empty. */
-    public void message(int field, byte[] source, int offset, int length) {
-        header(field, length);
-        raw(source, offset, length);
+    public void writeMessage(int field, byte[] source, int offset, int length) {
+        writeMessageHeader(field, length);
+        writeRaw(source, offset, length);
     }
 
-    /** Writes the start of an embedded message whose {@code length} bytes follow with {@link #raw}. */
-    public void header(int field, int length) {
-        if (hasRoomForNumber() || ensure(messageSize(field, length) - length)) {
-            tag(field, LENGTH_DELIMITED);
-            varint(length);
+    /** Writes the start of an embedded message whose {@code length} bytes follow with {@link #writeRaw}. */
+    public void writeMessageHeader(int field, int length) {
+        if (hasCapacityForVarint() || ensureCapacity(messageSize(field, length) - length)) {
+            writeTag(field, LENGTH_DELIMITED);
+            writeVarint(length);
         }
     }
 
     /** Appends bytes without a tag or length. */
-    public void raw(byte[] source, int offset, int length) {
-        if (ensure(length)) {
+    public void writeRaw(byte[] source, int offset, int length) {
+        if (ensureCapacity(length)) {
             System.arraycopy(source, offset, buffer, size, length);
             size += length;
         }
     }
 
     /** Appends the output of another writer. If that writer has overflowed, this one overflows too. */
-    public void raw(ProtoWriter other) {
+    public void writeRaw(ProtoWriter other) {
         if (other.overflowed) {
-            overflow();
+            markOverflowed();
         } else {
-            raw(other.buffer, 0, other.size);
+            writeRaw(other.buffer, 0, other.size);
         }
     }
 
@@ -175,11 +175,11 @@ public final class ProtoWriter {
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
-    private void tag(int field, int wireType) {
-        varint((long) field << 3 | wireType);
+    private void writeTag(int field, int wireType) {
+        writeVarint((long) field << 3 | wireType);
     }
 
-    private void varint(long value) {
+    private void writeVarint(long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             buffer[size++] = (byte) (rest | 0x80);
@@ -189,26 +189,26 @@ public final class ProtoWriter {
     }
 
     /** Returns whether the largest possible tag and varint fit, so that their exact size need not be computed. */
-    private boolean hasRoomForNumber() {
+    private boolean hasCapacityForVarint() {
         return buffer.length - size >= 15;
     }
 
-    private boolean ensure(int more) {
+    private boolean ensureCapacity(int more) {
         return more <= buffer.length - size || grow(more);
     }
 
     private boolean grow(int more) {
         if (overflowed || (long) size + more > maxBytes) {
-            overflow();
+            markOverflowed();
             return false;
         }
-        long room = Math.min(maxBytes, buffer.length + (buffer.length >> 1));
-        buffer = Arrays.copyOf(buffer, (int) Math.max(size + more, room));
+        long newCapacity = Math.min(maxBytes, buffer.length + (buffer.length >> 1));
+        buffer = Arrays.copyOf(buffer, (int) Math.max(size + more, newCapacity));
         return true;
     }
 
     /** Marks the output as too large, and discards it. */
-    public void overflow() {
+    public void markOverflowed() {
         overflowed = true;
         size = 0;
         buffer = NOTHING;

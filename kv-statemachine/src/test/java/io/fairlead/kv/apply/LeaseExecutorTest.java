@@ -29,7 +29,7 @@ class LeaseExecutorTest {
     Path directory;
 
     @Test
-    void a_revocation_that_is_cut_off_and_applied_again_ends_as_one_that_was_not() throws IOException {
+    void revocation_reapplied_after_a_crash_produces_the_same_store_hash() throws IOException {
         long undisturbed;
         try (Store store = new Store("undisturbed", Integer.MAX_VALUE)) {
             store.attachKeys();
@@ -64,7 +64,7 @@ class LeaseExecutorTest {
             this.commitsLeft = commitsLeft;
             db = KvDatabase.open(Files.createDirectories(directory.resolve(name)), KvOptions.defaults());
             writer = new StoreWriter(db, KvOptions.defaults());
-            views.publish(writer.committed());
+            views.publish(writer.committedView());
             executor = new LeaseExecutor(writer, this::commitOrCrash);
         }
 
@@ -93,7 +93,7 @@ class LeaseExecutorTest {
 
         long hash() {
             commit();
-            View view = writer.committed();
+            View view = writer.committedView();
             return StoreHash.hash(view, rest -> TableHash.update(rest, view));
         }
 

@@ -17,35 +17,35 @@ class KeyRangesTest {
     private static final String LETTERS = "abcdefgh";
 
     @Test
-    void ranges_that_touch_cover_what_reaches_over_both() {
+    void union_of_adjacent_ranges_covers_a_range_that_spans_both() {
         KeyRanges ranges = KeyRanges.union(List.of(range("m", "t"), range("a", "m")));
 
-        assertThat(ranges.cover(range("c", "p"))).isTrue();
-        assertThat(ranges.cover(range("c", "t"))).isTrue();
-        assertThat(ranges.cover(range("c", "u"))).isFalse();
-        assertThat(ranges.cover(range("c", "\0"))).isFalse();
+        assertThat(ranges.covers(range("c", "p"))).isTrue();
+        assertThat(ranges.covers(range("c", "t"))).isTrue();
+        assertThat(ranges.covers(range("c", "u"))).isFalse();
+        assertThat(ranges.covers(range("c", "\0"))).isFalse();
     }
 
     @Test
-    void a_single_key_is_no_open_range() {
+    void single_key_does_not_cover_an_unbounded_range() {
         KeyRanges ranges = KeyRanges.union(List.of(range("c", null)));
 
-        assertThat(ranges.cover(range("c", null))).isTrue();
-        assertThat(ranges.cover(range("c", "\0"))).isFalse();
-        assertThat(KeyRanges.union(List.of(range("c", "\0"))).cover(range("x", "\0")))
+        assertThat(ranges.covers(range("c", null))).isTrue();
+        assertThat(ranges.covers(range("c", "\0"))).isFalse();
+        assertThat(KeyRanges.union(List.of(range("c", "\0"))).covers(range("x", "\0")))
                 .isTrue();
     }
 
     /** Each letter represents all keys up to the next letter, so a set of letters models a union of ranges. */
     @RepeatedTest(50)
-    void covers_what_is_in_one_of_them_and_nothing_else(RepetitionInfo repetition) {
+    void union_covers_exactly_the_keys_of_its_ranges(RepetitionInfo repetition) {
         Random random = new Random(repetition.getCurrentRepetition());
         List<KeyRange> ranges = new ArrayList<>();
         TreeSet<Integer> letters = new TreeSet<>();
         for (int i = random.nextInt(5); i > 0; i--) {
             int from = random.nextInt(LETTERS.length());
             int to = from + 1 + random.nextInt(LETTERS.length() - from);
-            ranges.add(letters(from, to));
+            ranges.add(letterRange(from, to));
             for (int letter = from; letter < to; letter++) {
                 letters.add(letter);
             }
@@ -54,14 +54,14 @@ class KeyRangesTest {
 
         for (int from = 0; from < LETTERS.length(); from++) {
             for (int to = from + 1; to <= LETTERS.length(); to++) {
-                assertThat(union.cover(letters(from, to)))
+                assertThat(union.covers(letterRange(from, to)))
                         .as("%s over %s to %s", letters, from, to)
                         .isEqualTo(letters.subSet(from, to).size() == to - from);
             }
         }
     }
 
-    private static KeyRange letters(int from, int to) {
+    private static KeyRange letterRange(int from, int to) {
         return range(LETTERS.substring(from, from + 1), to == LETTERS.length() ? "\0" : LETTERS.substring(to, to + 1));
     }
 

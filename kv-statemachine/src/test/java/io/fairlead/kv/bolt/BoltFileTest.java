@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that corrupt bbolt files are rejected with a message that describes the corruption. */
 class BoltFileTest {
-    private static final int PAGE = Format.PAGE_BYTES;
+    private static final int PAGE = BoltFormat.PAGE_BYTES;
 
     @TempDir
     Path directory;
@@ -31,7 +31,7 @@ class BoltFileTest {
     private int root;
 
     @BeforeEach
-    void write() throws IOException {
+    void writeValidFile() throws IOException {
         path = directory.resolve("test.db");
         Buckets buckets = new Buckets();
         for (int i = 0; i < 50; i++) {
@@ -42,123 +42,124 @@ class BoltFileTest {
         root = file.length - 2 * PAGE;
     }
 
-    private void assertRefused(String... words) throws IOException {
+    private void assertRejected(String... messageParts) throws IOException {
         Files.write(path, file);
         assertThatThrownBy(() -> Buckets.read(path))
-                .isInstanceOf(DamagedFileException.class)
+                .isInstanceOf(CorruptFileException.class)
                 .hasMessageContaining(path.toString())
-                .hasMessageContainingAll(words);
+                .hasMessageContainingAll(messageParts);
     }
 
     private void putHeader(int page, int flags, int count) {
-        byte[] header = new byte[Format.HEADER_BYTES];
-        Format.putHeader(header, page, flags, count, 0);
+        byte[] header = new byte[BoltFormat.HEADER_BYTES];
+        BoltFormat.putHeader(header, page, flags, count, 0);
         System.arraycopy(header, 0, file, page * PAGE, header.length);
     }
 
     @Test
-    void one_that_is_too_short() throws IOException {
+    void truncated_file_is_rejected() throws IOException {
         file = Arrays.copyOf(file, file.length - 1);
 
-        assertRefused("it is truncated: it has " + file.length + " bytes");
+        assertRejected("it is truncated: it has " + file.length + " bytes");
     }
 
     @Test
-    void one_that_is_no_database() throws IOException {
+    void file_without_the_bbolt_magic_number_is_rejected() throws IOException {
         file = "what is this?".repeat(1_000).getBytes(StandardCharsets.US_ASCII);
 
-        assertRefused("the bbolt magic number is missing");
+        assertRejected("the bbolt magic number is missing");
     }
 
     @Test
-    void an_empty_one() throws IOException {
+    void empty_file_is_rejected() throws IOException {
         file = new byte[0];
 
-        assertRefused("first meta page");
+        assertRejected("first meta page");
     }
 
     @Test
-    void a_page_in_the_wrong_place() throws IOException {
+    void misplaced_page_is_rejected() throws IOException {
         System.arraycopy(file, 4 * PAGE, file, 3 * PAGE, PAGE);
 
-        assertRefused("page 3 has the header of page 4");
+        assertRejected("page 3 has the header of page 4");
     }
 
     @Test
-    void a_page_of_zeros() throws IOException {
+    void zeroed_page_is_rejected() throws IOException {
         Arrays.fill(file, 5 * PAGE, 6 * PAGE, (byte) 0);
 
-        assertRefused("page 5 has the header of page 0");
+        assertRejected("page 5 has the header of page 0");
     }
 
     @Test
-    void a_branch_that_leads_to_itself() throws IOException {
-        Format.putLong(file, root + Format.HEADER_BYTES + 8, root / PAGE);
+    void branch_page_that_references_itself_is_rejected() throws IOException {
+        BoltFormat.putLong(file, root + BoltFormat.HEADER_BYTES + 8, root / PAGE);
 
-        assertRefused("page " + root / PAGE, "levels deep");
+        assertRejected("page " + root / PAGE, "levels deep");
     }
 
     @Test
-    void a_branch_with_nothing_but_itself() throws IOException {
-        putHeader(root / PAGE, Format.BRANCH, 1);
-        Format.putLong(file, root + Format.HEADER_BYTES + 8, root / PAGE);
+    void branch_page_that_is_its_own_only_child_is_rejected() throws IOException {
+        putHeader(root / PAGE, BoltFormat.BRANCH, 1);
+        BoltFormat.putLong(file, root + BoltFormat.HEADER_BYTES + 8, root / PAGE);
 
-        assertRefused("levels deep");
+        assertRejected("levels deep");
     }
 
     @Test
-    void a_value_that_is_longer_than_the_page() throws IOException {
-        Format.putInt(file, 3 * PAGE + Format.HEADER_BYTES + 12, 5_000);
+    void value_longer_than_its_page_is_rejected() throws IOException {
+        BoltFormat.putInt(file, 3 * PAGE + BoltFormat.HEADER_BYTES + 12, 5_000);
 
-        assertRefused("page 3 has 4096 bytes", "value of element 0", "5000");
+        assertRejected("page 3 has 4096 bytes", "value of element 0", "5000");
     }
 
     @Test
-    void a_length_that_no_value_has() throws IOException {
-        Format.putInt(file, 3 * PAGE + Format.HEADER_BYTES + 12, -1);
+    void value_length_of_4_gib_is_rejected() throws IOException {
+        BoltFormat.putInt(file, 3 * PAGE + BoltFormat.HEADER_BYTES + 12, -1);
 
-        assertRefused("page 3", "4294967295");
+        assertRejected("page 3", "4294967295");
     }
 
     @Test
-    void a_page_that_goes_on_behind_the_end() throws IOException {
-        Format.putInt(file, 3 * PAGE + 12, Integer.MAX_VALUE);
+    void overflow_pages_beyond_the_end_of_the_file_are_rejected() throws IOException {
+        BoltFormat.putInt(file, 3 * PAGE + 12, Integer.MAX_VALUE);
 
-        assertRefused("page 3 has 2147483647 overflow pages");
+        assertRejected("page 3 has 2147483647 overflow pages");
     }
 
     @Test
-    void more_elements_than_there_is_room_for() throws IOException {
-        putHeader(3, Format.LEAF, 0xFFFF);
+    void element_count_that_exceeds_the_page_size_is_rejected() throws IOException {
+        putHeader(3, BoltFormat.LEAF, 0xFFFF);
 
-        assertRefused("page 3", "too few for 65535 elements");
+        assertRejected("page 3", "too few for 65535 elements");
     }
 
     @Test
-    void one_good_first_page_is_enough() throws IOException {
-        for (Consumer<byte[]> damage : List.<Consumer<byte[]>>of(
-                bytes -> Arrays.fill(bytes, 0, PAGE, (byte) 7), bytes -> bytes[PAGE + Format.HEADER_BYTES + 20]++)) {
-            byte[] damaged = file.clone();
-            damage.accept(damaged);
-            Files.write(path, damaged);
+    void file_is_readable_if_one_meta_page_is_intact() throws IOException {
+        for (Consumer<byte[]> corruption : List.<Consumer<byte[]>>of(
+                bytes -> Arrays.fill(bytes, 0, PAGE, (byte) 7),
+                bytes -> bytes[PAGE + BoltFormat.HEADER_BYTES + 20]++)) {
+            byte[] corrupt = file.clone();
+            corruption.accept(corrupt);
+            Files.write(path, corrupt);
 
             assertThat(Buckets.read(path).bucket("b")).hasSize(50);
         }
     }
 
     @Test
-    void the_digest_of_a_snapshot_is_checked() throws Exception {
+    void digest_of_a_snapshot_is_checked() throws Exception {
         byte[] digest = MessageDigest.getInstance("SHA-256").digest(file);
         byte[] snapshot = Arrays.copyOf(file, file.length + digest.length);
         System.arraycopy(digest, 0, snapshot, file.length, digest.length);
 
-        assertThat(hasDigest(file)).isFalse();
-        assertThat(hasDigest(snapshot)).isTrue();
+        assertThat(writeAndCheckDigest(file)).isFalse();
+        assertThat(writeAndCheckDigest(snapshot)).isTrue();
         snapshot[4 * PAGE - 1]++;
-        assertThatThrownBy(() -> hasDigest(snapshot)).hasMessageContaining("SHA-256 checksum");
+        assertThatThrownBy(() -> writeAndCheckDigest(snapshot)).hasMessageContaining("SHA-256 checksum");
     }
 
-    private boolean hasDigest(byte[] bytes) throws IOException {
+    private boolean writeAndCheckDigest(byte[] bytes) throws IOException {
         Files.write(path, bytes);
         try (BoltFile bolt = BoltFile.open(path)) {
             return bolt.checkDigest();
@@ -167,24 +168,24 @@ class BoltFileTest {
 
     /** Reading may succeed, because only the snapshot's SHA-256 digest detects corruption inside values. */
     @Property(seed = "1", tries = 200)
-    void whatever_is_damaged_the_end_is_reached(@ForAll long seed) throws IOException {
+    void reading_a_randomly_corrupted_file_succeeds_or_reports_corruption(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
-        Path damaged = Files.createTempFile("damaged", ".db");
+        Path corrupt = Files.createTempFile("damaged", ".db");
         try {
-            Buckets.random(random, 60).writeTo(damaged);
-            byte[] bytes = Files.readAllBytes(damaged);
+            Buckets.random(random, 60).writeTo(corrupt);
+            byte[] bytes = Files.readAllBytes(corrupt);
             for (int i = 1 + random.nextInt(20); i > 0; i--) {
                 int page = random.nextInt(bytes.length / PAGE) * PAGE;
-                int place = page + random.nextInt(random.nextBoolean() ? 64 : PAGE);
-                bytes[place] = (byte) random.nextInt();
+                int offset = page + random.nextInt(random.nextBoolean() ? 64 : PAGE);
+                bytes[offset] = (byte) random.nextInt();
             }
-            Files.write(damaged, random.nextInt(10) == 0 ? Arrays.copyOf(bytes, random.nextInt(bytes.length)) : bytes);
+            Files.write(corrupt, random.nextInt(10) == 0 ? Arrays.copyOf(bytes, random.nextInt(bytes.length)) : bytes);
 
-            Buckets.read(damaged);
-        } catch (DamagedFileException e) {
-            assertThat(e).hasMessageContaining(damaged.toString());
+            Buckets.read(corrupt);
+        } catch (CorruptFileException e) {
+            assertThat(e).hasMessageContaining(corrupt.toString());
         } finally {
-            Files.delete(damaged);
+            Files.delete(corrupt);
         }
     }
 }

@@ -23,7 +23,7 @@ class BoltWriterTest {
     Path directory;
 
     @Property(seed = "1", tries = 40)
-    void what_was_written_is_read(@ForAll long seed) throws IOException {
+    void random_buckets_survive_a_write_and_read_round_trip(@ForAll long seed) throws IOException {
         Path file = Files.createTempFile("buckets", ".db");
         try {
             Buckets written = Buckets.random(new Random(seed), 700);
@@ -32,14 +32,14 @@ class BoltWriterTest {
 
             assertThat(Files.size(file)).isEqualTo(layout.bytes());
             Buckets.read(file).assertEqualTo(written);
-            new PageCheck(Files.readAllBytes(file)).run();
+            new PageChecker(Files.readAllBytes(file)).run();
         } finally {
             Files.delete(file);
         }
     }
 
     @Test
-    void a_file_without_buckets_is_one() throws IOException {
+    void file_without_buckets_is_valid() throws IOException {
         Path file = directory.resolve("empty.db");
 
         new Buckets().writeTo(file);
@@ -50,8 +50,8 @@ class BoltWriterTest {
     }
 
     @Test
-    void keys_that_are_not_in_their_order_are_refused() throws IOException {
-        BoltWriter writer = BoltWriter.measuring();
+    void out_of_order_and_empty_keys_are_rejected() throws IOException {
+        BoltWriter writer = BoltWriter.forMeasuring();
         writer.beginBucket("b");
         writer.put(new byte[] {2}, new byte[0], 0);
 
@@ -60,7 +60,7 @@ class BoltWriterTest {
     }
 
     @Test
-    void a_file_that_is_not_as_it_was_measured_is_refused() throws IOException {
+    void finish_fails_if_the_file_differs_from_the_measured_layout() throws IOException {
         BoltWriter writer = new BoltWriter(OutputStream.nullOutputStream(), new Layout(9, 10));
 
         assertThatThrownBy(writer::finish).hasMessageContaining("measured");
@@ -70,39 +70,39 @@ class BoltWriterTest {
      * Checks that every page is used exactly once, and that every branch page has at least two children, as bbolt
      * requires.
      */
-    private static final class PageCheck {
+    private static final class PageChecker {
         private final byte[] file;
         private final BitSet used = new BitSet();
 
-        PageCheck(byte[] file) {
+        PageChecker(byte[] file) {
             this.file = file;
         }
 
         void run() {
             used.set(0, 3);
-            check(Format.getLong(file, Format.HEADER_BYTES + 16));
-            assertThat(used.cardinality()).isEqualTo(file.length / Format.PAGE_BYTES);
+            checkPage(BoltFormat.getLong(file, BoltFormat.HEADER_BYTES + 16));
+            assertThat(used.cardinality()).isEqualTo(file.length / BoltFormat.PAGE_BYTES);
         }
 
-        private void check(long id) {
-            int page = (int) id * Format.PAGE_BYTES;
-            for (int i = 0; i <= Format.getInt(file, page + 12); i++) {
+        private void checkPage(long id) {
+            int page = (int) id * BoltFormat.PAGE_BYTES;
+            for (int i = 0; i <= BoltFormat.getInt(file, page + 12); i++) {
                 assertThat(used.get((int) id + i))
                         .as("page %s is already in use", id + i)
                         .isFalse();
                 used.set((int) id + i);
             }
-            int count = Format.getShort(file, page + 10);
-            boolean isBranch = Format.getShort(file, page + 8) == Format.BRANCH;
+            int count = BoltFormat.getShort(file, page + 10);
+            boolean isBranch = BoltFormat.getShort(file, page + 8) == BoltFormat.BRANCH;
             assertThat(isBranch && count < 2).as("page %s has one child", id).isFalse();
             for (int i = 0; i < count; i++) {
-                int element = page + Format.HEADER_BYTES + i * Format.ELEMENT_BYTES;
+                int element = page + BoltFormat.HEADER_BYTES + i * BoltFormat.ELEMENT_BYTES;
                 if (isBranch) {
-                    check(Format.getLong(file, element + 8));
-                } else if (Format.getInt(file, element) == Format.IS_BUCKET) {
-                    int value = element + Format.getInt(file, element + 4) + Format.getInt(file, element + 8);
-                    if (Format.getLong(file, value) != 0) {
-                        check(Format.getLong(file, value));
+                    checkPage(BoltFormat.getLong(file, element + 8));
+                } else if (BoltFormat.getInt(file, element) == BoltFormat.IS_BUCKET) {
+                    int value = element + BoltFormat.getInt(file, element + 4) + BoltFormat.getInt(file, element + 8);
+                    if (BoltFormat.getLong(file, value) != 0) {
+                        checkPage(BoltFormat.getLong(file, value));
                     }
                 }
             }

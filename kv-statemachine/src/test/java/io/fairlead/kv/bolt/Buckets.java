@@ -17,20 +17,21 @@ final class Buckets {
 
     /** Creates random buckets. Most keys and values are short, but some records span several pages. */
     static Buckets random(Random random, int maxRecords) {
-        Buckets made = new Buckets();
+        Buckets result = new Buckets();
         for (int i = random.nextInt(5); i >= 0; i--) {
-            Map<byte[], byte[]> records = made.bucket("bucket" + i);
+            Map<byte[], byte[]> records = result.bucket("bucket" + i);
             int maxKeyBytes = random.nextInt(4) == 0 ? 3_000 : 20;
             int maxValueBytes = random.nextInt(4) == 0 ? 20_000 : 200;
             for (int j = random.nextInt(maxRecords); j > 0; j--) {
                 records.put(
-                        bytes(random, 1 + random.nextInt(maxKeyBytes)), bytes(random, random.nextInt(maxValueBytes)));
+                        randomBytes(random, 1 + random.nextInt(maxKeyBytes)),
+                        randomBytes(random, random.nextInt(maxValueBytes)));
             }
         }
-        return made;
+        return result;
     }
 
-    static byte[] bytes(Random random, int length) {
+    static byte[] randomBytes(Random random, int length) {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
@@ -41,7 +42,7 @@ final class Buckets {
     }
 
     Layout writeTo(Path file) throws IOException {
-        BoltWriter measuring = BoltWriter.measuring();
+        BoltWriter measuring = BoltWriter.forMeasuring();
         writeTo(measuring);
         Layout layout = measuring.finish();
         try (OutputStream out = Files.newOutputStream(file)) {

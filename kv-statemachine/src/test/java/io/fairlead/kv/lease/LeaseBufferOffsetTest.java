@@ -16,25 +16,26 @@ class LeaseBufferOffsetTest {
     @ParameterizedTest
     @EnumSource
     void batched_lease_calls_get_their_own_responses_from_any_buffer(BufferLayout layout) {
-        LeaderCalls.Way echoingLeader = new LeaderCalls.Way() {
+        LeaseCallBatcher.LeaderChannel echoingLeader = new LeaseCallBatcher.LeaderChannel() {
             @Override
-            public CompletionStage<ByteBuffer> ask(ByteBuffer bytes) {
-                Question request = Question.decode(layout.copyOf(bytes));
+            public CompletionStage<ByteBuffer> send(ByteBuffer bytes) {
+                LeaseBatchRequest request = LeaseBatchRequest.decode(layout.copyOf(bytes));
                 assertThat(request.size()).isEqualTo(2);
-                ByteBuffer response = request.newAnswer();
+                ByteBuffer response = request.allocateResponse();
                 for (int i = 0; i < request.size(); i++) {
-                    Question.answer(response, new TimeToLive(request.isRenewal(i) ? 1 : 0, request.lease(i)));
+                    LeaseBatchRequest.writeTimeToLive(
+                            response, new TimeToLive(request.isRenewal(i) ? 1 : 0, request.lease(i)));
                 }
                 return CompletableFuture.completedFuture(layout.copyOf(response.flip()));
             }
 
             @Override
-            public boolean isLocal() {
+            public boolean canServeLocally() {
                 return false;
             }
         };
         VirtualTime time = new VirtualTime();
-        LeaderCalls calls = new LeaderCalls(
+        LeaseCallBatcher calls = new LeaseCallBatcher(
                 echoingLeader,
                 time.new Machine().start("lease"),
                 time,
@@ -42,7 +43,7 @@ class LeaseBufferOffsetTest {
 
         CompletionStage<TimeToLive> renewal = calls.call(11, true);
         CompletionStage<TimeToLive> query = calls.call(22, false);
-        time.pass(Duration.ofMillis(10));
+        time.advance(Duration.ofMillis(10));
 
         assertThat(renewal).isCompletedWithValue(new TimeToLive(1, 11));
         assertThat(query).isCompletedWithValue(new TimeToLive(0, 22));

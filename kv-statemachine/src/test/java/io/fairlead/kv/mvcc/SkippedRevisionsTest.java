@@ -17,6 +17,7 @@ class SkippedRevisionsTest {
     /** A watcher that starts at revision 11 is accepted, because all revisions that it has seen were restored. */
     @Test
     void watcher_is_rejected_if_the_revision_before_its_start_was_skipped() {
-        assertThat(LongStream.range(1, 20).filter(skipped::misleadFrom)).containsExactly(12L, 13L, 14L);
+        assertThat(LongStream.range(1, 20).filter(skipped::invalidatesWatchFrom))
+                .containsExactly(12L, 13L, 14L);
     }
 }

@@ -21,7 +21,7 @@ class StoredVersionTest {
     private final StoredVersion version = new StoredVersion();
 
     @Test
-    void reads_every_field_in_place() {
+    void all_fields_are_decoded_at_a_buffer_offset() {
         read(FULL, 7);
 
         assertThat(version.key()).asString().isEqualTo("key");
@@ -34,7 +34,7 @@ class StoredVersionTest {
     }
 
     @Test
-    void forgets_what_it_read_before() {
+    void reading_a_record_resets_the_fields_of_the_previous_one() {
         read(FULL, 50);
         read(KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).build(), 0);
 
@@ -45,7 +45,7 @@ class StoredVersionTest {
     }
 
     @Test
-    void leaves_the_value_out_and_keeps_what_stands_behind_it() {
+    void encoding_without_the_value_keeps_the_fields_after_it() {
         byte[] expected = FULL.toBuilder().clearValue().build().toByteArray();
         read(FULL, 3);
         ProtoWriter out = new ProtoWriter(0);

@@ -9,20 +9,22 @@ class WatermarkTest {
     private final Watermark floor = new Watermark();
 
     @Test
-    void nobody_waits_for_work_that_has_failed_until_it_is_taken_up_again() {
-        floor.reach(5);
-        CompletableFuture<Void> early = floor.reached(9);
+    void waiters_fail_after_a_failure_until_the_watermark_is_resumed() {
+        floor.advanceTo(5);
+        CompletableFuture<Void> early = floor.whenReached(9);
 
         floor.fail(new IllegalStateException("corrupt file"));
 
         assertThat(early).isCompletedExceptionally();
-        assertThat(floor.reached(9)).as("a wait that starts after the failure").isCompletedExceptionally();
-        assertThat(floor.reached(5)).isCompleted();
+        assertThat(floor.whenReached(9))
+                .as("a wait that starts after the failure")
+                .isCompletedExceptionally();
+        assertThat(floor.whenReached(5)).isCompleted();
 
         floor.resume();
-        CompletableFuture<Void> again = floor.reached(9);
+        CompletableFuture<Void> again = floor.whenReached(9);
         assertThat(again).isNotDone();
-        floor.reach(9);
+        floor.advanceTo(9);
         assertThat(again).isCompleted();
     }
 }

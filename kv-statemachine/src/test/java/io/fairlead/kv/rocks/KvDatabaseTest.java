@@ -25,20 +25,20 @@ class KvDatabaseTest {
     Path directory;
 
     @Test
-    void a_file_of_changes_is_not_written_again_when_a_view_is_given_up() throws IOException {
+    void releasing_a_rocksdb_snapshot_does_not_rewrite_sst_files() throws IOException {
         KvDatabase db = KvDatabase.open(directory, KvOptions.defaults());
         try {
-            change(db, 1);
+            writeRevision(db, 1);
             db.flush(true);
             List<Path> written = tableFiles();
-            change(db, 2);
+            writeRevision(db, 2);
 
             db.releaseSnapshot(db.snapshot());
 
             // Check the pending, running and finished stages in that order, so that a concurrent compaction cannot be
             // missed.
-            assertThat(db.property("rocksdb.compaction-pending")).isZero();
-            assertThat(db.property("rocksdb.num-running-compactions")).isZero();
+            assertThat(db.sumProperty("rocksdb.compaction-pending")).isZero();
+            assertThat(db.sumProperty("rocksdb.num-running-compactions")).isZero();
             assertThat(tableFiles()).hasSize(1).isEqualTo(written);
         } finally {
             db.release();
@@ -46,11 +46,11 @@ class KvDatabaseTest {
     }
 
     @Test
-    void a_bounded_iterator_ends_before_its_bound() {
+    void bounded_iterator_ends_before_its_bound() {
         KvDatabase db = KvDatabase.open(directory, KvOptions.defaults());
         try {
-            change(db, 1);
-            change(db, 2);
+            writeRevision(db, 1);
+            writeRevision(db, 2);
             try (BoundedIterator bounded = new BoundedIterator(db, Family.REV, null, new byte[] {2})) {
                 bounded.get().seekToFirst();
                 assertThat(bounded.get().key()).containsExactly(1);
@@ -63,7 +63,7 @@ class KvDatabaseTest {
     }
 
     @Test
-    void a_flush_includes_a_write_that_started_an_automatic_flush() {
+    void flush_includes_a_write_that_started_an_automatic_flush() {
         KvDatabase db = KvDatabase.open(directory, SMALL);
         try {
             for (byte round = 0; round < ROUNDS; round++) {
@@ -79,7 +79,7 @@ class KvDatabaseTest {
     }
 
     @Test
-    void a_checkpoint_includes_a_write_that_started_an_automatic_flush() {
+    void checkpoint_includes_a_write_that_started_an_automatic_flush() {
         KvDatabase db = KvDatabase.open(directory.resolve("db"), SMALL);
         try {
             for (byte round = 0; round < ROUNDS; round++) {
@@ -111,7 +111,7 @@ class KvDatabaseTest {
         db.write(batch);
     }
 
-    private static void change(KvDatabase db, int revision) {
+    private static void writeRevision(KvDatabase db, int revision) {
         BatchBuffer batch = db.newBatch();
         batch.put(Family.REV, new byte[] {(byte) revision}, new byte[100]);
         db.write(batch);

@@ -22,7 +22,7 @@ class AclsTest {
     }
 
     private static void apply(int level, TreeOp.Type type, String path, Znode node, ZnodeAcl... identities) {
-        TreeEdit.Stored empty = new TreeEdit.Stored() {
+        TreeEdit.StoreReader empty = new TreeEdit.StoreReader() {
             @Override
             public byte @Nullable [] get(String key) {
                 return null;
@@ -55,14 +55,14 @@ class AclsTest {
         "10.0.0.0/9, 10.127.0.1, true",
         "10.0.0.0/9, 10.128.0.1, false"
     })
-    void an_ip_entry_covers_the_addresses_of_its_prefix(String entry, String client, boolean isAllowed) {
+    void ip_acl_matches_addresses_in_its_cidr_range(String entry, String client, boolean isAllowed) {
         assertThat(Acls.allows(node("ip", entry), Acls.READ, List.of(Acls.identity("ip", client))))
                 .isEqualTo(isAllowed);
     }
 
     @ParameterizedTest
     @CsvSource({"sasl, ann", "x509, CN=ann", "ip, ::1"})
-    void entries_that_the_previous_release_rejects_need_the_feature_level(String scheme, String id) {
+    void sasl_x509_and_ipv6_acls_require_the_zookeeper_security_feature_level(String scheme, String id) {
         apply(FeatureLevel.ZOOKEEPER_SECURITY, TreeOp.Type.CREATE, "/a", node(scheme, id));
         assertThatThrownBy(() -> apply(FeatureLevel.INITIAL, TreeOp.Type.CREATE, "/a", node(scheme, id)))
                 .hasMessage("INVALID_ACL");

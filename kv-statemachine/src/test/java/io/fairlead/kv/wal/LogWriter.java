@@ -22,27 +22,27 @@ final class LogWriter {
         write(4, new byte[0]);
     }
 
-    LogWriter entry(long index, String data) {
+    LogWriter appendEntry(long index, String data) {
         ProtoWriter entry = new ProtoWriter(32);
-        entry.int64(2, 1);
-        entry.int64(3, index);
+        entry.writeInt64(2, 1);
+        entry.writeInt64(3, index);
         byte[] bytes = data.getBytes(StandardCharsets.UTF_8);
-        entry.message(4, bytes, 0, bytes.length);
+        entry.writeMessage(4, bytes, 0, bytes.length);
         return write(2, entry.toByteArray());
     }
 
-    LogWriter snapshot(long index) {
+    LogWriter appendSnapshot(long index) {
         ProtoWriter snapshot = new ProtoWriter(8);
-        snapshot.int64(1, index);
+        snapshot.writeInt64(1, index);
         return write(5, snapshot.toByteArray());
     }
 
     private LogWriter write(int type, byte[] data) {
         checksum.update(data);
         ProtoWriter out = new ProtoWriter(32);
-        out.int64(1, type);
-        out.int64(2, Integer.toUnsignedLong(checksum.value()));
-        out.message(3, data, 0, data.length);
+        out.writeInt64(1, type);
+        out.writeInt64(2, Integer.toUnsignedLong(checksum.value()));
+        out.writeMessage(3, data, 0, data.length);
         byte[] bytes = out.toByteArray();
         int padding = -bytes.length & 7;
         long prefix = padding == 0 ? bytes.length : bytes.length | (0x80L | padding) << 56;

@@ -23,66 +23,71 @@ class WriteAheadLogTest {
     private Path second;
 
     @BeforeEach
-    void nameFiles() {
+    void initPaths() {
         first = directory.resolve("0000000000000000-0000000000000000.wal");
         second = directory.resolve("0000000000000001-0000000000000003.wal");
     }
 
-    private List<String> behind(long index) throws IOException {
-        return WriteAheadLog.readBehind(index, directory).stream()
+    private List<String> entriesAfter(long index) throws IOException {
+        return WriteAheadLog.readEntriesAfter(index, directory).stream()
                 .map(entry -> entry.index() + " " + new String(entry.data(), UTF_8))
                 .toList();
     }
 
     @Test
-    void entries_are_those_behind_an_index_and_the_last_ones_written_count() throws IOException {
+    void read_returns_entries_after_the_index_and_drops_overwritten_entries() throws IOException {
         new LogWriter(checksum)
-                .entry(1, "a")
-                .entry(2, "b")
-                .entry(3, "lost")
-                .entry(4, "lost")
+                .appendEntry(1, "a")
+                .appendEntry(2, "b")
+                .appendEntry(3, "lost")
+                .appendEntry(4, "lost")
                 .save(first);
-        new LogWriter(checksum).entry(3, "c").entry(4, "d").snapshot(2).save(second);
+        new LogWriter(checksum)
+                .appendEntry(3, "c")
+                .appendEntry(4, "d")
+                .appendSnapshot(2)
+                .save(second);
 
-        assertThat(behind(0)).containsExactly("1 a", "2 b", "3 c", "4 d");
-        assertThat(behind(2)).containsExactly("3 c", "4 d");
-        assertThat(behind(4)).isEmpty();
+        assertThat(entriesAfter(0)).containsExactly("1 a", "2 b", "3 c", "4 d");
+        assertThat(entriesAfter(2)).containsExactly("3 c", "4 d");
+        assertThat(entriesAfter(4)).isEmpty();
     }
 
     @Test
-    void a_log_whose_first_files_are_gone_does_as_long_as_no_entry_is_missing() throws IOException {
-        new LogWriter(checksum).entry(1, "a").entry(2, "b").save(first);
-        new LogWriter(checksum).entry(3, "c").save(second);
+    void deleted_log_files_are_tolerated_unless_a_required_entry_is_missing() throws IOException {
+        new LogWriter(checksum).appendEntry(1, "a").appendEntry(2, "b").save(first);
+        new LogWriter(checksum).appendEntry(3, "c").save(second);
         Files.delete(first);
 
-        assertThat(behind(2)).containsExactly("3 c");
-        assertThatThrownBy(() -> behind(1))
+        assertThat(entriesAfter(2)).containsExactly("3 c");
+        assertThatThrownBy(() -> entriesAfter(1))
                 .hasMessageContaining("has not reached entry 3")
                 .hasMessageContaining("start");
     }
 
     @Test
-    void a_snapshot_that_the_database_does_not_have_yet_is_missed() throws IOException {
-        new LogWriter(checksum).entry(1, "a").snapshot(9).save(first);
+    void log_with_a_snapshot_newer_than_the_database_is_rejected() throws IOException {
+        new LogWriter(checksum).appendEntry(1, "a").appendSnapshot(9).save(first);
 
-        assertThatThrownBy(() -> behind(0)).hasMessageContaining("has not reached entry 9");
+        assertThatThrownBy(() -> entriesAfter(0)).hasMessageContaining("has not reached entry 9");
     }
 
     @Test
-    void a_record_that_a_crash_has_torn_ends_the_log_and_a_damaged_one_is_refused() throws IOException {
-        LogWriter log = new LogWriter(checksum).entry(1, "a");
-        int whole = log.length();
-        log.entry(2, "b".repeat(2_000)).save(first);
+    void torn_last_record_is_ignored_and_a_corrupt_record_is_rejected() throws IOException {
+        LogWriter log = new LogWriter(checksum).appendEntry(1, "a");
+        int intactLength = log.length();
+        log.appendEntry(2, "b".repeat(2_000)).save(first);
         byte[] written = Files.readAllBytes(first);
 
         byte[] torn = written.clone();
         Arrays.fill(torn, 1_024, torn.length, (byte) 0);
         Files.write(first, torn);
-        assertThat(behind(0)).containsExactly("1 a");
+        assertThat(entriesAfter(0)).containsExactly("1 a");
 
-        byte[] damaged = written.clone();
-        damaged[whole + 100] ^= 1;
-        Files.write(first, damaged);
-        assertThatThrownBy(() -> behind(0)).hasMessageContaining("is corrupt: the record at offset " + (whole + 8));
+        byte[] corrupt = written.clone();
+        corrupt[intactLength + 100] ^= 1;
+        Files.write(first, corrupt);
+        assertThatThrownBy(() -> entriesAfter(0))
+                .hasMessageContaining("is corrupt: the record at offset " + (intactLength + 8));
     }
 }

@@ -32,17 +32,17 @@ class LaggingWatcherTest {
      * Limits so small that no recent events stay in memory, each disk read returns one revision, and three events fill
      * the queue.
      */
-    private static final Limits TINY = new Limits(3, 100);
+    private static final WatchLimits TINY = new WatchLimits(3, 100);
 
     @TempDir
     Path directory;
 
     private final SeededWorkers workers = new SeededWorkers(1);
-    private final RecordedWatch watch = new RecordedWatch();
+    private final RecordingWatchListener watch = new RecordingWatchListener();
     private WatchedStore store;
     private WatchStream stream;
 
-    /** The expected events for the key "a", as recorded by {@link #putA}. */
+    /** The expected events for the key "a", as recorded by {@link #putWatchedKey}. */
     private final List<String> written = new ArrayList<>();
 
     private long revision = 1;
@@ -64,44 +64,44 @@ class LaggingWatcherTest {
         return KeyRange.of(key.getBytes(US_ASCII));
     }
 
-    private static WatchSpec withPrevious(KeyRange range, long from) {
+    private static WatchSpec specWithPreviousValues(KeyRange range, long from) {
         return new WatchSpec(range, from, true, true, true, 0, false);
     }
 
-    private List<String> received() {
-        workers.settle();
-        return watch.heard();
+    private List<String> drainMessages() {
+        workers.runUntilIdle();
+        return watch.drainMessages();
     }
 
     /** Returns the received messages, with each batch of events split into single events. */
-    private List<String> events(RecordedWatch listener) {
-        workers.settle();
-        return listener.heard().stream()
+    private List<String> drainEvents(RecordingWatchListener listener) {
+        workers.runUntilIdle();
+        return listener.drainMessages().stream()
                 .flatMap(line -> line.matches("\\d+: .*")
                         ? Stream.of(line.split(" ")).filter(word -> word.matches("\\d+[+-].*"))
                         : Stream.of(line))
                 .toList();
     }
 
-    private void create(WatchSpec spec) {
+    private void createWatcher(WatchSpec spec) {
         stream.create(spec);
-        assertThat(received()).singleElement().asString().startsWith("created");
+        assertThat(drainMessages()).singleElement().asString().startsWith("created");
     }
 
-    private void putA() {
+    private void putWatchedKey() {
         store.put("a", "v");
         written.add(++revision + "+a=v");
     }
 
-    private void putOther() {
+    private void putUnwatchedKey() {
         store.put("other", "v");
         revision++;
     }
 
     /** Writes faster than the worker delivers, so that the last {@code count} events must be read from disk. */
-    private void overflow(int count) {
+    private void overflowEventQueue(int count) {
         for (int i = 0; i < 3 + count; i++) {
-            putA();
+            putWatchedKey();
         }
     }
 
@@ -112,18 +112,18 @@ class LaggingWatcherTest {
 
     @Test
     void compaction_does_not_cancel_a_watcher_because_the_worker_was_slow() {
-        create(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(key("a"), 0));
 
-        overflow(30);
+        overflowEventQueue(30);
         store.compact(revision);
 
-        assertThat(events(watch)).isEqualTo(written);
+        assertThat(drainEvents(watch)).isEqualTo(written);
     }
 
     @Test
     void compaction_in_the_same_batch_as_the_events_does_not_cancel_the_watcher() {
-        create(WatchSpec.of(key("a"), 0));
-        overflow(0);
+        createWatcher(WatchSpec.of(key("a"), 0));
+        overflowEventQueue(0);
 
         store.apply(List.of(
                 store.command(KvCommand.Kind.PUT, putRequest("a", "x")),
@@ -132,58 +132,58 @@ class LaggingWatcherTest {
                         KvCommand.Kind.COMPACTION,
                         CompactionRequest.newBuilder().setRevision(6).build())));
 
-        assertThat(events(watch)).containsExactly("2+a=v", "3+a=v", "4+a=v", "5+a=x", "6+a=y");
+        assertThat(drainEvents(watch)).containsExactly("2+a=v", "3+a=v", "4+a=v", "5+a=x", "6+a=y");
     }
 
     @ParameterizedTest(name = "{0} writes of other keys in between")
     @ValueSource(ints = {0, 1, 3})
     void watcher_on_a_slow_disk_receives_later_events_despite_compactions(int otherWrites) {
-        create(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(key("a"), 0));
         workers.pause(DISK);
-        overflow(2);
+        overflowEventQueue(2);
 
         for (int round = 0; round < 4; round++) {
-            workers.settle();
+            workers.runUntilIdle();
             for (int i = 0; i < otherWrites; i++) {
-                putOther();
+                putUnwatchedKey();
             }
             store.compact(revision);
-            putA();
-            putA();
+            putWatchedKey();
+            putWatchedKey();
         }
         store.compact(revision);
-        workers.settle();
+        workers.runUntilIdle();
         workers.resume();
 
-        assertThat(events(watch)).isEqualTo(written);
-        putA();
-        assertThat(events(watch)).containsExactly(revision + "+a=v");
+        assertThat(drainEvents(watch)).isEqualTo(written);
+        putWatchedKey();
+        assertThat(drainEvents(watch)).containsExactly(revision + "+a=v");
     }
 
     /** The member retains only a limited number of pre-compaction read views for lagging watchers. */
     @Test
     void watcher_is_cancelled_without_a_gap_if_the_disk_is_slower_than_many_compactions() {
-        create(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(key("a"), 0));
         workers.pause(DISK);
-        overflow(1);
+        overflowEventQueue(1);
         for (int round = 0; round < 20; round++) {
-            workers.settle();
-            putOther();
+            workers.runUntilIdle();
+            putUnwatchedKey();
             store.compact(revision);
-            putA();
+            putWatchedKey();
         }
-        workers.settle();
+        workers.runUntilIdle();
         workers.resume();
-        workers.step();
-        workers.step(); // The first read view is now released, so a view can be retained for a later event.
+        workers.runOneTask();
+        workers.runOneTask(); // The first read view is now released, so a view can be retained for a later event.
         workers.pause(DISK);
-        putOther();
+        putUnwatchedKey();
         store.compact(revision);
-        putA();
-        workers.settle();
+        putWatchedKey();
+        workers.runUntilIdle();
         workers.resume();
 
-        List<String> events = events(watch);
+        List<String> events = drainEvents(watch);
 
         int count = events.size() - 1;
         assertThat(events.subList(0, count)).hasSizeGreaterThanOrEqualTo(4).isEqualTo(written.subList(0, count));
@@ -193,164 +193,164 @@ class LaggingWatcherTest {
     /** The read view that is retained for the first watcher lacks the older events that the second watcher needs. */
     @ParameterizedTest(name = "both watch the same key: {0}")
     @ValueSource(booleans = {false, true})
-    void watcher_of_compacted_history_does_not_skip_to_a_view_that_is_kept_for_another(boolean sameKey) {
-        create(WatchSpec.of(key("a"), 0));
-        putA();
-        putA();
-        putA();
+    void compacted_watcher_is_cancelled_even_if_a_view_is_retained_for_another_watcher(boolean sameKey) {
+        createWatcher(WatchSpec.of(key("a"), 0));
+        putWatchedKey();
+        putWatchedKey();
+        putWatchedKey();
         store.compact(1);
-        workers.settle();
+        workers.runUntilIdle();
         workers.pause(DISK);
-        RecordedWatch late = new RecordedWatch();
+        RecordingWatchListener late = new RecordingWatchListener();
         store.open(late).create(WatchSpec.of(sameKey ? key("a") : KeyRange.all(), 2));
-        workers.settle();
+        workers.runUntilIdle();
         store.compact(4);
-        overflow(2);
-        workers.settle();
+        overflowEventQueue(2);
+        workers.runUntilIdle();
         workers.resume();
 
-        assertThat(events(late)).containsExactly("created 0 at 4", "compacted 0 at 4");
-        assertThat(events(watch)).isEqualTo(written);
+        assertThat(drainEvents(late)).containsExactly("created 0 at 4", "compacted 0 at 4");
+        assertThat(drainEvents(watch)).isEqualTo(written);
     }
 
     @Test
     void watcher_is_cancelled_if_a_snapshot_lacks_its_next_events() throws IOException {
-        create(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(key("a"), 0));
         stream.create(WatchSpec.of(key("a"), 4));
         try (WatchedStore leader = new WatchedStore(directory.resolve("leader"), new SeededWorkers(0), TINY)) {
             IntStream.rangeClosed(2, 5).forEach(i -> leader.put("a", "v"));
             leader.compact(4);
-            assertThat(received()).containsExactly("created 1 at 1");
+            assertThat(drainMessages()).containsExactly("created 1 at 1");
 
             store.restore(leader.snapshot(), leader.index());
         }
 
-        assertThat(received()).containsExactly("compacted 0 at 4", "1: 4+a=v at 4", "1: 5+a=v at 5");
+        assertThat(drainMessages()).containsExactly("compacted 0 at 4", "1: 4+a=v at 4", "1: 5+a=v at 5");
     }
 
     @Test
     void compaction_is_reported_with_the_newest_compacted_revision_once_the_listener_is_ready() {
-        putA();
-        putA();
-        putA();
+        putWatchedKey();
+        putWatchedKey();
+        putWatchedKey();
         store.compact(3);
-        watch.takeOnly(1);
-        create(WatchSpec.of(key("a"), 2));
+        watch.setCapacity(1);
+        createWatcher(WatchSpec.of(key("a"), 2));
         store.compact(4);
 
-        watch.takeOnly(10);
+        watch.setCapacity(10);
         stream.resume();
 
-        assertThat(received()).containsExactly("compacted 0 at 4");
+        assertThat(drainMessages()).containsExactly("compacted 0 at 4");
         assertThat(store.counts().watchers()).isZero();
     }
 
     @Test
     void watcher_of_skipped_revisions_is_cancelled_although_the_listener_was_not_ready() {
-        putA();
+        putWatchedKey();
         long valid = store.skipRevisions();
-        watch.takeOnly(1);
-        create(WatchSpec.of(key("a"), 50));
+        watch.setCapacity(1);
+        createWatcher(WatchSpec.of(key("a"), 50));
 
-        watch.takeOnly(10);
+        watch.setCapacity(10);
         stream.resume();
 
-        assertThat(received()).containsExactly("compacted 0 at " + (valid + 1));
+        assertThat(drainMessages()).containsExactly("compacted 0 at " + (valid + 1));
     }
 
     @Test
     void skipping_revisions_keeps_watchers_that_start_after_them() {
         long valid = 1_800_000_000_000_000L;
-        create(WatchSpec.of(key("a"), valid));
-        create(WatchSpec.of(key("a"), valid + 1));
+        createWatcher(WatchSpec.of(key("a"), valid));
+        createWatcher(WatchSpec.of(key("a"), valid + 1));
 
         assertThat(store.skipRevisions()).isEqualTo(valid);
-        assertThat(received()).containsExactly("compacted 0 at " + (valid + 1));
+        assertThat(drainMessages()).containsExactly("compacted 0 at " + (valid + 1));
 
         store.put("a", "v");
-        assertThat(events(watch)).containsExactly((valid + 1) + "+a=v");
+        assertThat(drainEvents(watch)).containsExactly((valid + 1) + "+a=v");
     }
 
     @Test
     void cancelled_watcher_receives_neither_events_nor_a_compaction_from_a_read_in_progress() {
-        overflow(0);
+        overflowEventQueue(0);
         workers.pause(DISK);
-        create(WatchSpec.of(key("a"), 2));
-        create(WatchSpec.of(key("a"), 4));
+        createWatcher(WatchSpec.of(key("a"), 2));
+        createWatcher(WatchSpec.of(key("a"), 4));
         store.compact(3);
 
         stream.cancel(0);
         stream.cancel(1);
-        assertThat(received()).containsExactly("cancelled 0 at 4", "cancelled 1 at 4");
+        assertThat(drainMessages()).containsExactly("cancelled 0 at 4", "cancelled 1 at 4");
         workers.resume();
 
-        assertThat(received()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
         assertThat(store.counts()).isEqualTo(new WatchCounts(1, 0, 0, 0));
     }
 
     /** The read in progress looks only for the keys of the first watcher. */
     @Test
     void watcher_that_is_created_during_a_read_of_other_keys_receives_its_events() {
-        putOther();
-        putA();
-        putOther();
+        putUnwatchedKey();
+        putWatchedKey();
+        putUnwatchedKey();
         workers.pause(DISK);
-        create(WatchSpec.of(key("unused"), 2));
-        create(WatchSpec.of(key("a"), 2));
+        createWatcher(WatchSpec.of(key("unused"), 2));
+        createWatcher(WatchSpec.of(key("a"), 2));
 
         workers.resume();
 
-        assertThat(events(watch)).isEqualTo(written);
+        assertThat(drainEvents(watch)).isEqualTo(written);
     }
 
     /** Above 8 ranges and above 100 watchers, the changes are matched through the index. */
     @ParameterizedTest(name = "{0} watchers")
     @ValueSource(ints = {3, 110})
     void watchers_that_share_a_read_receive_only_their_own_events(int count) {
-        putOther();
+        putUnwatchedKey();
         putAll("v", "k0", "k2");
         workers.pause(DISK);
         for (int i = 0; i < count; i++) {
-            create(WatchSpec.of(key("k" + i), 2));
+            createWatcher(WatchSpec.of(key("k" + i), 2));
         }
-        create(new WatchSpec(key("k2"), 2, false, false, true, 0, false));
+        createWatcher(new WatchSpec(key("k2"), 2, false, false, true, 0, false));
 
         workers.resume();
 
-        assertThat(received()).containsExactlyInAnyOrder("0: 3+k0=v at 3", "2: 3+k2=v at 3");
+        assertThat(drainMessages()).containsExactlyInAnyOrder("0: 3+k0=v at 3", "2: 3+k2=v at 3");
     }
 
     @Test
     void watchers_at_different_revisions_each_receive_their_events_once() {
-        overflow(3);
+        overflowEventQueue(3);
         workers.pause(DISK);
-        List<RecordedWatch> listeners = new ArrayList<>();
+        List<RecordingWatchListener> listeners = new ArrayList<>();
         for (int from = 2; from <= revision; from++) {
-            listeners.add(new RecordedWatch());
+            listeners.add(new RecordingWatchListener());
             store.open(listeners.get(from - 2)).create(WatchSpec.of(key("a"), from));
         }
-        workers.settle();
-        listeners.forEach(RecordedWatch::heard);
+        workers.runUntilIdle();
+        listeners.forEach(RecordingWatchListener::drainMessages);
 
-        overflow(2);
-        workers.settle();
+        overflowEventQueue(2);
+        workers.runUntilIdle();
         workers.resume();
 
         for (int i = 0; i < listeners.size(); i++) {
-            assertThat(events(listeners.get(i))).isEqualTo(written.subList(i, written.size()));
+            assertThat(drainEvents(listeners.get(i))).isEqualTo(written.subList(i, written.size()));
         }
     }
 
     @Test
     void previous_values_arrive_in_order_if_there_are_too_many_to_read_at_once() {
         putAll("1", "a", "b", "c", "d");
-        create(withPrevious(KeyRange.all(), 0));
+        createWatcher(specWithPreviousValues(KeyRange.all(), 0));
 
         store.put("a", "2");
         putAll("3", "a", "b", "c", "d");
         store.compact(4);
 
-        assertThat(events(watch)).containsExactly("3+a=2(1)", "4+a=3(2)", "4+b=3(1)", "4+c=3(1)", "4+d=3(1)");
+        assertThat(drainEvents(watch)).containsExactly("3+a=2(1)", "4+a=3(2)", "4+b=3(1)", "4+c=3(1)", "4+d=3(1)");
     }
 
     @Test
@@ -358,23 +358,23 @@ class LaggingWatcherTest {
         IntStream.rangeClosed(2, 4).forEach(i -> store.put("a", "v" + i));
         store.compact(3);
 
-        stream.create(withPrevious(key("a"), 3));
+        stream.create(specWithPreviousValues(key("a"), 3));
 
-        assertThat(events(watch)).containsExactly("created 0 at 4", "3+a=v3", "4+a=v4(v3)");
+        assertThat(drainEvents(watch)).containsExactly("created 0 at 4", "3+a=v3", "4+a=v4(v3)");
     }
 
     @Test
     void fragments_of_a_revision_are_neither_repeated_nor_lost_if_the_listener_pauses_after_each() {
-        create(new WatchSpec(KeyRange.between(new byte[] {'b'}, null), 0, false, true, true, 1, false));
-        watch.takeOnly(1);
+        createWatcher(new WatchSpec(KeyRange.between(new byte[] {'b'}, null), 0, false, true, true, 1, false));
+        watch.setCapacity(1);
         putAll("v", "a", "b", "c", "d", "e", "f");
         putAll("v", "b");
 
-        List<String> messages = new ArrayList<>(received());
+        List<String> messages = new ArrayList<>(drainMessages());
         for (int i = 0; i < 6; i++) {
-            watch.takeOnly(1);
+            watch.setCapacity(1);
             stream.resume();
-            messages.addAll(received());
+            messages.addAll(drainMessages());
         }
 
         assertThat(messages)
@@ -390,62 +390,63 @@ class LaggingWatcherTest {
     @Test
     void watcher_that_resumes_within_a_revision_receives_all_of_the_next_one() {
         store.close();
-        store = new WatchedStore(directory.resolve("kv"), workers, Limits.USUAL); // One read covers both revisions.
+        store = new WatchedStore(
+                directory.resolve("kv"), workers, WatchLimits.DEFAULT); // One read covers both revisions.
         stream = store.open(watch);
-        create(new WatchSpec(KeyRange.between(new byte[] {'a'}, null), 0, false, true, true, 1, false));
-        watch.takeOnly(2);
+        createWatcher(new WatchSpec(KeyRange.between(new byte[] {'a'}, null), 0, false, true, true, 1, false));
+        watch.setCapacity(2);
         putAll("v", "a", "b", "c");
-        assertThat(events(watch)).containsExactly("2+a=v", "2+b=v");
+        assertThat(drainEvents(watch)).containsExactly("2+a=v", "2+b=v");
         putAll("v", "a", "b", "c");
-        workers.settle();
+        workers.runUntilIdle();
 
-        watch.takeOnly(100);
+        watch.setCapacity(100);
         stream.resume();
 
-        assertThat(events(watch)).containsExactly("2+c=v", "3+a=v", "3+b=v", "3+c=v");
+        assertThat(drainEvents(watch)).containsExactly("2+c=v", "3+a=v", "3+b=v", "3+c=v");
     }
 
     @Test
     void progress_is_not_reported_for_a_watcher_that_is_reading_from_disk() {
-        overflow(0);
+        overflowEventQueue(0);
         workers.pause(DISK);
-        create(new WatchSpec(key("a"), 2, false, true, true, 0, true));
+        createWatcher(new WatchSpec(key("a"), 2, false, true, true, 0, true));
 
         stream.requestProgress();
         stream.requestProgress(revision);
-        workers.pass(2 * WatchedStore.PROGRESS.toNanos());
-        assertThat(received()).isEmpty();
+        workers.advanceTime(2 * WatchedStore.PROGRESS_INTERVAL.toNanos());
+        assertThat(drainMessages()).isEmpty();
 
         workers.resume();
-        assertThat(events(watch)).containsExactly("2+a=v", "3+a=v", "4+a=v", "progress -1 at 4");
+        assertThat(drainEvents(watch)).containsExactly("2+a=v", "3+a=v", "4+a=v", "progress -1 at 4");
     }
 
     @Test
     void pending_progress_is_reported_when_the_only_lagging_watcher_is_compacted() {
-        overflow(0);
+        overflowEventQueue(0);
         workers.pause(DISK);
-        create(WatchSpec.of(key("a"), 0));
-        create(WatchSpec.of(key("a"), 2));
+        createWatcher(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(key("a"), 2));
         stream.requestProgress(revision);
         store.compact(revision);
-        assertThat(received()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
 
         workers.resume();
 
-        assertThat(received()).containsExactly("compacted 1 at 4", "progress -1 at 4");
+        assertThat(drainMessages()).containsExactly("compacted 1 at 4", "progress -1 at 4");
     }
 
     @Test
     void closing_the_store_releases_the_views_of_undelivered_events() {
-        create(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(key("a"), 0));
         workers.pause(DISK);
-        overflow(2);
-        assertThat(events(watch)).isEqualTo(written.subList(0, 3));
-        overflow(2);
+        overflowEventQueue(2);
+        assertThat(drainEvents(watch)).isEqualTo(written.subList(0, 3));
+        overflowEventQueue(2);
 
         store.close();
 
         workers.resume();
-        assertThat(received()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
     }
 }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Compares lookups in the index of watched ranges with a linear scan of all ranges. */
 class RangeIndexTest {
     /** Builds a watcher group from two random bytes, which give the start and the length of its key range. */
-    private static Group group(byte[] numbers) {
+    private static WatcherGroup group(byte[] numbers) {
         byte[] from = key(numbers[0]);
         byte @Nullable [] to = numbers[1] == 0 ? null : key((byte) (numbers[0] + numbers[1]));
-        return new Group(WatchSpec.of(numbers[1] == 1 ? KeyRange.of(from) : KeyRange.between(from, to), 0));
+        return new WatcherGroup(WatchSpec.of(numbers[1] == 1 ? KeyRange.of(from) : KeyRange.between(from, to), 0));
     }
 
     private static byte[] key(byte number) {
@@ -27,13 +27,13 @@ class RangeIndexTest {
     }
 
     @Property(seed = "1", tries = 300)
-    void a_key_is_in_the_ranges_that_have_it(
+    void lookup_returns_exactly_the_ranges_that_contain_the_key(
             @ForAll @Size(max = 200) List<@Size(2) byte @ByteRange(min = 0, max = 40) []> changes) {
         RangeIndex index = RangeIndex.EMPTY;
-        List<Group> all = new ArrayList<>();
+        List<WatcherGroup> all = new ArrayList<>();
         for (byte[] change : changes) {
-            Group group = group(change);
-            Group known = index.find(group);
+            WatcherGroup group = group(change);
+            WatcherGroup known = index.find(group);
             assertThat(known != null).isEqualTo(all.contains(group));
             if (known == null) {
                 index = index.with(group);
@@ -45,9 +45,10 @@ class RangeIndexTest {
         }
         for (byte number = 0; number < 90; number++) {
             byte[] key = key(number);
-            List<Group> found = new ArrayList<>();
+            List<WatcherGroup> found = new ArrayList<>();
             index.forEach(key, found::add);
-            List<Group> expected = all.stream().filter(group -> group.has(key)).toList();
+            List<WatcherGroup> expected =
+                    all.stream().filter(group -> group.containsKey(key)).toList();
             assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
             assertThat(index.contains(key)).isEqualTo(!expected.isEmpty());
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SeededWorkers implements Workers {
     private final Random random;
     private final List<SeededWorker> workers = new ArrayList<>();
-    private final List<Later> timers = new ArrayList<>();
+    private final List<ScheduledTask> timers = new ArrayList<>();
     private @Nullable SeededWorker current;
     private long now;
     private String paused = "";
@@ -46,7 +46,7 @@ final class SeededWorkers implements Workers {
     }
 
     /** Runs one task of a randomly chosen worker. Returns false if no task is runnable. */
-    boolean step() {
+    boolean runOneTask() {
         List<SeededWorker> busy = workers.stream()
                 .filter(worker -> !worker.tasks.isEmpty() && !worker.name.equals(paused))
                 .toList();
@@ -61,8 +61,8 @@ final class SeededWorkers implements Workers {
     }
 
     /** Runs tasks until none is runnable, without advancing the clock. */
-    void settle() {
-        for (int steps = 0; step(); steps++) {
+    void runUntilIdle() {
+        for (int steps = 0; runOneTask(); steps++) {
             if (steps == 1_000_000) {
                 throw new AssertionError("the workers are still busy after 1,000,000 tasks");
             }
@@ -70,11 +70,11 @@ final class SeededWorkers implements Workers {
     }
 
     /** Advances the clock, and runs all timers and tasks that become due. */
-    void pass(long nanos) {
+    void advanceTime(long nanos) {
         long end = now + nanos;
-        settle();
+        runUntilIdle();
         while (true) {
-            Later next = timers.stream()
+            ScheduledTask next = timers.stream()
                     .filter(timer -> timer.at <= end)
                     .min(Comparator.comparingLong(timer -> timer.at))
                     .orElse(null);
@@ -85,11 +85,11 @@ final class SeededWorkers implements Workers {
             timers.remove(next);
             now = next.at;
             next.worker.execute(next.task);
-            settle();
+            runUntilIdle();
         }
     }
 
-    private record Later(SeededWorker worker, long at, Runnable task) {}
+    private record ScheduledTask(SeededWorker worker, long at, Runnable task) {}
 
     private final class SeededWorker implements Worker {
         final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -109,7 +109,7 @@ final class SeededWorkers implements Workers {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            Later timer = new Later(this, now + delayNanos, task);
+            ScheduledTask timer = new ScheduledTask(this, now + delayNanos, task);
             timers.add(timer);
             return () -> timers.remove(timer);
         }

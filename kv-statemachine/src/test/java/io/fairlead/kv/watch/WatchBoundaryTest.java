@@ -22,7 +22,7 @@ class WatchBoundaryTest {
     private static final long LATEST = 16;
 
     /** Limits each message to one revision, and the cache of recent changes to about five. */
-    private static final Limits SMALL = new Limits(1, 900);
+    private static final WatchLimits SMALL = new WatchLimits(1, 900);
 
     private final SeededWorkers workers = new SeededWorkers(1);
 
@@ -57,7 +57,7 @@ class WatchBoundaryTest {
     @Test
     void watcher_ahead_of_a_lagging_store_receives_no_event_before_its_start_revision(@TempDir Path directory) {
         try (WatchedStore store = new WatchedStore(directory, workers, SMALL)) {
-            Map<Long, RecordedWatch> watchers = watchFromEveryRevision(store);
+            Map<Long, RecordingWatchListener> watchers = watchFromEveryRevision(store);
             writeUpTo(store, 5);
             writeUpTo(store, LATEST);
             watchers.forEach(
@@ -71,12 +71,12 @@ class WatchBoundaryTest {
             throws IOException {
         try (WatchedStore leader = new WatchedStore(directory.resolve("leader"), workers, SMALL);
                 WatchedStore follower = new WatchedStore(directory.resolve("follower"), workers, SMALL)) {
-            Map<Long, RecordedWatch> watchers = watchFromEveryRevision(follower);
+            Map<Long, RecordingWatchListener> watchers = watchFromEveryRevision(follower);
             writeUpTo(leader, LATEST);
             leader.compact(compacted);
 
             follower.restore(leader.snapshot(), leader.index());
-            workers.settle();
+            workers.runUntilIdle();
 
             watchers.forEach((from, watcher) -> assertThat(takeMessages(watcher))
                     .as("watcher from revision %d", from)
@@ -90,18 +90,18 @@ class WatchBoundaryTest {
             batch.add(store.command(Kind.PUT, WatchedStore.putRequest("k", "v")));
         }
         store.apply(batch);
-        workers.settle();
+        workers.runUntilIdle();
     }
 
-    private RecordedWatch watchFrom(WatchedStore store, long revision) {
-        RecordedWatch watcher = new RecordedWatch();
+    private RecordingWatchListener watchFrom(WatchedStore store, long revision) {
+        RecordingWatchListener watcher = new RecordingWatchListener();
         store.open(watcher).create(WatchSpec.of(KeyRange.all(), revision));
-        workers.settle();
+        workers.runUntilIdle();
         return watcher;
     }
 
-    private Map<Long, RecordedWatch> watchFromEveryRevision(WatchedStore store) {
-        Map<Long, RecordedWatch> watchers = new LinkedHashMap<>();
+    private Map<Long, RecordingWatchListener> watchFromEveryRevision(WatchedStore store) {
+        Map<Long, RecordingWatchListener> watchers = new LinkedHashMap<>();
         for (long from = 2; from <= LATEST + 1; from++) {
             watchers.put(from, watchFrom(store, from));
         }
@@ -109,9 +109,9 @@ class WatchBoundaryTest {
     }
 
     /** Returns the messages after the watcher's creation, without their header revisions. */
-    private List<String> takeMessages(RecordedWatch watcher) {
-        workers.pass(WatchLoop.REST_NANOS);
-        return watcher.heard().stream()
+    private List<String> takeMessages(RecordingWatchListener watcher) {
+        workers.advanceTime(WatchLoop.BATCHING_INTERVAL_NANOS);
+        return watcher.drainMessages().stream()
                 .skip(1)
                 .map(message -> message.replaceFirst(" at \\d+$", ""))
                 .toList();

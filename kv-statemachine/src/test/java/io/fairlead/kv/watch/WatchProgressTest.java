@@ -37,7 +37,7 @@ class WatchProgressTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        store = new WatchedStore(directory, workers, Limits.USUAL);
+        store = new WatchedStore(directory, workers, WatchLimits.DEFAULT);
         stream = store.open(new Recorder());
     }
 
@@ -48,7 +48,7 @@ class WatchProgressTest {
 
     private void watchFrom(long revision) {
         stream.create(WatchSpec.of(KEY, revision));
-        workers.settle();
+        workers.runUntilIdle();
     }
 
     @Test
@@ -57,8 +57,8 @@ class WatchProgressTest {
         duringEvents.add(() -> store.put("k", "second"));
 
         stream.requestProgress();
-        store.put("k", "x".repeat((int) Limits.USUAL.messageBytes()));
-        workers.settle();
+        store.put("k", "x".repeat((int) WatchLimits.DEFAULT.messageBytes()));
+        workers.runUntilIdle();
 
         assertThat(received).containsExactly("event 2", "event 3", "progress 3");
     }
@@ -70,63 +70,63 @@ class WatchProgressTest {
 
         stream.requestProgress();
         store.put("k", "first");
-        workers.settle();
+        workers.runUntilIdle();
 
         assertThat(received).containsExactly("event 2", "progress 2", "event 3");
     }
 
     @Test
-    void request_for_a_revision_is_answered_after_the_watcher_has_read_from_disk() {
+    void progress_request_completes_after_the_watcher_catches_up_from_disk() {
         store.put("k", "old");
         store.put("other", "");
 
         stream.create(WatchSpec.of(KEY, 1));
         stream.requestProgress(3);
-        workers.settle();
+        workers.runUntilIdle();
 
         assertThat(received).containsExactly("event 3", "progress 3");
     }
 
     @Test
-    void request_for_a_revision_is_answered_by_a_commit_of_unwatched_keys() {
+    void progress_request_is_completed_by_a_write_to_unwatched_keys() {
         watchFrom(0);
         stream.requestProgress(3);
         store.put("other", "");
-        workers.settle();
+        workers.runUntilIdle();
         assertThat(received).isEmpty();
 
         store.put("other", "");
-        workers.settle();
+        workers.runUntilIdle();
         store.put("other", "");
-        workers.settle();
+        workers.runUntilIdle();
 
         assertThat(received).containsExactly("progress 3");
     }
 
     @Test
-    void request_for_a_revision_does_not_wait_for_a_later_request() {
+    void progress_request_does_not_wait_for_a_request_with_a_higher_revision() {
         watchFrom(0);
         stream.requestProgress(1_000);
         stream.requestProgress(2);
         store.put("other", "");
-        workers.settle();
+        workers.runUntilIdle();
 
         assertThat(received).containsExactly("progress 2");
     }
 
     @Test
-    void many_requests_wait_for_a_watcher_and_a_ready_listener_and_get_one_report() {
+    void pending_progress_requests_are_coalesced_into_one_notification() {
         for (int i = 0; i < 20_000; i++) {
             stream.requestProgress(1);
         }
-        workers.settle();
+        workers.runUntilIdle();
         isReady = false;
         watchFrom(0);
         assertThat(received).isEmpty();
 
         isReady = true;
         stream.resume();
-        workers.settle();
+        workers.runUntilIdle();
 
         assertThat(received).containsExactly("progress 1");
     }
@@ -139,10 +139,10 @@ class WatchProgressTest {
             restored.restore(new ByteArrayInputStream(store.snapshot()), store.index());
             restored.watches().start(workers);
             restored.watches().open(new Recorder()).create(WatchSpec.of(KEY, 0));
-            workers.settle();
+            workers.runUntilIdle();
 
             restored.apply(store.command(KvCommand.Kind.PUT, WatchedStore.putRequest("k", "new")));
-            workers.settle();
+            workers.runUntilIdle();
 
             assertThat(received).containsExactly("event 3");
         } finally {
@@ -154,11 +154,11 @@ class WatchProgressTest {
     void skipping_revisions_ends_older_watchers_and_is_reported_as_progress() {
         watchFrom(50);
         long revision = store.skipRevisions();
-        workers.settle();
+        workers.runUntilIdle();
 
         watchFrom(0);
         stream.requestProgress(revision);
-        workers.settle();
+        workers.runUntilIdle();
 
         assertThat(received).containsExactly("compacted", "progress " + revision);
     }

@@ -59,7 +59,7 @@ class WatchPropertyTest {
     /** A random operation, with two random numbers from which its arguments are derived. */
     record Step(Kind kind, int a, int b) {}
 
-    private static List<Kind> kinds() {
+    private static List<Kind> weightedStepKinds() {
         Map<Kind, Integer> weights = new EnumMap<>(Kind.class);
         weights.putAll(Map.of(Kind.PUT, 100, Kind.DELETE, 20, Kind.TXN, 20, Kind.COMPACT, 8, Kind.COMMIT, 60));
         weights.putAll(Map.of(Kind.CREATE, 40, Kind.CANCEL, 10, Kind.SLOW, 20, Kind.RESUME, 20, Kind.PROGRESS, 15));
@@ -70,17 +70,18 @@ class WatchPropertyTest {
     }
 
     @Property(seed = "1", tries = 20, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-    void every_watcher_hears_what_the_history_says_once_and_in_order(@ForAll long seed) throws IOException {
+    void every_watcher_receives_its_events_once_and_in_order(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
-        Limits small = new Limits(1 + random.nextInt(4), 100 + random.nextInt(900));
+        WatchLimits small = new WatchLimits(1 + random.nextInt(4), 100 + random.nextInt(900));
         Path directory = Files.createTempDirectory("watches");
-        try (World world = new World(directory, seed, random.nextInt(4) == 0 ? Limits.USUAL : small)) {
-            List<Kind> kinds = kinds();
+        try (Simulation simulation =
+                new Simulation(directory, seed, random.nextInt(4) == 0 ? WatchLimits.DEFAULT : small)) {
+            List<Kind> kinds = weightedStepKinds();
             for (int i = 0; i < STEPS; i++) {
-                world.happen(
+                simulation.executeStep(
                         new Step(kinds.get(random.nextInt(kinds.size())), random.nextInt(1000), random.nextInt(1000)));
             }
-            world.checkComplete();
+            simulation.checkComplete();
         } finally {
             Directories.delete(directory);
         }
@@ -88,23 +89,23 @@ class WatchPropertyTest {
 
     /** With this seed, a compaction runs while watchers that were never slow are reading from disk. */
     @Example
-    void seeds_that_have_found_something() throws IOException {
-        every_watcher_hears_what_the_history_says_once_and_in_order(1687);
+    void compaction_during_a_disk_read_does_not_cancel_fast_watchers() throws IOException {
+        every_watcher_receives_its_events_once_and_in_order(1687);
     }
 
-    private static final class World implements AutoCloseable {
+    private static final class Simulation implements AutoCloseable {
         private final Path directory;
         private final SeededWorkers workers;
-        private final Limits limits;
+        private final WatchLimits limits;
         private final History history = new History();
         private final List<Command> log = new ArrayList<>();
-        private final List<CheckedWatch> watches = new ArrayList<>();
+        private final List<CheckingWatchListener> watches = new ArrayList<>();
         private final List<WatchStream> streams = new ArrayList<>();
         private WatchedStore store;
         private int committed;
         private int stores;
 
-        World(Path directory, long seed, Limits limits) {
+        Simulation(Path directory, long seed, WatchLimits limits) {
             this.directory = directory;
             this.limits = limits;
             workers = new SeededWorkers(seed);
@@ -116,15 +117,15 @@ class WatchPropertyTest {
             watches.clear();
             streams.clear();
             for (int i = 0; i < STREAMS; i++) {
-                watches.add(new CheckedWatch(history));
+                watches.add(new CheckingWatchListener(history));
                 streams.add(store.open(watches.get(i)));
             }
         }
 
-        void happen(Step step) throws IOException {
+        void executeStep(Step step) throws IOException {
             int number = step.a % STREAMS;
             WatchStream stream = streams.get(number);
-            CheckedWatch watch = watches.get(number);
+            CheckingWatchListener watch = watches.get(number);
             switch (step.kind) {
                 case PUT -> putKey(key(step.a), "v" + step.b);
                 case DELETE ->
@@ -134,11 +135,11 @@ class WatchPropertyTest {
                 case COMMIT -> commit();
                 case CREATE -> create(stream, watch, step);
                 case CANCEL -> stream.cancel(step.b % 8);
-                case SLOW -> watch.takeOnly(step.b % 4);
+                case SLOW -> watch.setCapacity(step.b % 4);
                 case RESUME -> resume(number);
                 case PROGRESS -> stream.requestProgress();
                 case RUN -> run(step.a % 10);
-                case TIME -> workers.pass(WatchedStore.PROGRESS.toNanos());
+                case TIME -> workers.advanceTime(WatchedStore.PROGRESS_INTERVAL.toNanos());
                 case CLOSE -> close(number);
                 case SNAPSHOT -> restore();
                 case RESTART -> restart();
@@ -149,18 +150,18 @@ class WatchPropertyTest {
             return KEYS.substring(number % KEYS.length(), number % KEYS.length() + 1);
         }
 
-        private void log(KvCommand.Kind kind, MessageLite request) {
+        private void appendToLog(KvCommand.Kind kind, MessageLite request) {
             log.add(store.command(kind, request));
         }
 
         private void putKey(String key, String value) {
             history.write(() -> history.put(key, value));
-            log(KvCommand.Kind.PUT, putRequest(key, value));
+            appendToLog(KvCommand.Kind.PUT, putRequest(key, value));
         }
 
         private void delete(String from, String to) {
             history.write(() -> history.delete(from, to));
-            log(KvCommand.Kind.DELETE_RANGE, deleteRequest(from, to));
+            appendToLog(KvCommand.Kind.DELETE_RANGE, deleteRequest(from, to));
         }
 
         /** Appends a transaction that deletes up to two of the lowest keys and puts some of the remaining keys. */
@@ -177,12 +178,12 @@ class WatchPropertyTest {
                     txn.addSuccess(put(putRequest(key(i), "t" + step.b)));
                 }
             });
-            log(KvCommand.Kind.TXN, txn.build());
+            appendToLog(KvCommand.Kind.TXN, txn.build());
         }
 
         private void compact(long revision) {
             history.compact(revision);
-            log(
+            appendToLog(
                     KvCommand.Kind.COMPACTION,
                     CompactionRequest.newBuilder().setRevision(revision).build());
         }
@@ -194,7 +195,7 @@ class WatchPropertyTest {
             }
         }
 
-        private void create(WatchStream stream, CheckedWatch watch, Step step) {
+        private void create(WatchStream stream, CheckingWatchListener watch, Step step) {
             byte[] from = key(step.a / 3).getBytes(StandardCharsets.US_ASCII);
             KeyRange range = step.b % 2 == 0 ? KeyRange.of(from) : KeyRange.between(from, null);
             long begin = step.b % 3 == 0 ? 0 : Math.max(1, history.revision() + 3 - step.a % 20);
@@ -206,25 +207,25 @@ class WatchPropertyTest {
                     step.a % 11 != 0,
                     step.b % 5 == 0 ? 200 : 0,
                     step.b % 7 == 0);
-            watch.expect(spec);
+            watch.expectCreation(spec);
             stream.create(spec);
         }
 
         private void resume(int number) {
-            watches.get(number).takeOnly(Integer.MAX_VALUE);
+            watches.get(number).setCapacity(Integer.MAX_VALUE);
             streams.get(number).resume();
         }
 
         private void run(int steps) {
             for (int i = 0; i < steps; i++) {
-                workers.step();
+                workers.runOneTask();
             }
         }
 
         private void close(int number) {
             streams.get(number).close();
             watches.get(number).close();
-            watches.set(number, new CheckedWatch(history));
+            watches.set(number, new CheckingWatchListener(history));
             streams.set(number, store.open(watches.get(number)));
         }
 
@@ -236,11 +237,11 @@ class WatchPropertyTest {
                 store.restore(other.snapshot(), log.size());
             }
             committed = log.size();
-            watches.forEach(CheckedWatch::allowToMiss);
+            watches.forEach(CheckingWatchListener::allowCancellationByCompaction);
         }
 
         private void restart() {
-            watches.forEach(CheckedWatch::close);
+            watches.forEach(CheckingWatchListener::close);
             store.close();
             store = new WatchedStore(directory.resolve("kv"), workers, limits);
             committed = (int) store.index();
@@ -253,7 +254,7 @@ class WatchPropertyTest {
             for (int i = 0; i < STREAMS; i++) {
                 resume(i);
             }
-            workers.pass(WatchLoop.REST_NANOS);
+            workers.advanceTime(WatchLoop.BATCHING_INTERVAL_NANOS);
             watches.forEach(watch -> watch.checkComplete(history.revision()));
         }
 

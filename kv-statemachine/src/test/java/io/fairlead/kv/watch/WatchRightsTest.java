@@ -21,17 +21,17 @@ class WatchRightsTest {
     Path directory;
 
     private final SeededWorkers workers = new SeededWorkers(1);
-    private final RecordedWatch watch = new RecordedWatch();
-    private final Forbidden rights = new Forbidden();
+    private final RecordingWatchListener watch = new RecordingWatchListener();
+    private final DenyOneKey permissions = new DenyOneKey();
     private WatchedStore store;
     private WatchStream stream;
 
     /** Permissions that allow every key except one. */
-    private static final class Forbidden implements WatchRights {
+    private static final class DenyOneKey implements WatchRights {
         private long revision;
         private String key = "";
 
-        void become(String forbidden) {
+        void denyKey(String forbidden) {
             revision++;
             key = forbidden;
         }
@@ -51,8 +51,8 @@ class WatchRightsTest {
 
     @BeforeEach
     void open() {
-        store = new WatchedStore(directory.resolve("kv"), workers, Limits.USUAL);
-        stream = store.open(watch, rights);
+        store = new WatchedStore(directory.resolve("kv"), workers, WatchLimits.DEFAULT);
+        stream = store.open(watch, permissions);
     }
 
     @AfterEach
@@ -68,80 +68,80 @@ class WatchRightsTest {
         stream.create(WatchSpec.of(KeyRange.of(bytes(key)), 0));
     }
 
-    private List<String> heard() {
-        workers.settle();
-        return watch.heard();
+    private List<String> drainMessages() {
+        workers.runUntilIdle();
+        return watch.drainMessages();
     }
 
     @Test
-    void a_range_that_its_hearer_may_not_watch_has_no_watcher() {
-        rights.become("a");
+    void watch_without_permission_is_denied() {
+        permissions.denyKey("a");
         watch("a");
         watch("b");
 
-        assertThat(heard()).containsExactly("denied PERMISSION_DENIED at 1", "created 0 at 1");
+        assertThat(drainMessages()).containsExactly("denied PERMISSION_DENIED at 1", "created 0 at 1");
         store.put("a", "1");
-        assertThat(heard()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
         assertThat(store.counts().watchers()).isEqualTo(1);
     }
 
     @Test
-    void a_right_that_is_taken_away_ends_the_watcher_before_it_hears_more() {
+    void revoking_a_permission_cancels_the_watcher_before_the_next_event() {
         watch("a");
         watch("b");
-        assertThat(heard()).containsExactly("created 0 at 1", "created 1 at 1");
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "created 1 at 1");
 
-        rights.become("a");
+        permissions.denyKey("a");
         store.put("a", "1");
 
-        assertThat(heard()).containsExactly("ended 0 PERMISSION_DENIED at 2");
+        assertThat(drainMessages()).containsExactly("ended 0 PERMISSION_DENIED at 2");
         store.put("b", "2");
-        assertThat(heard()).containsExactly("1: 3+b=2 at 3");
+        assertThat(drainMessages()).containsExactly("1: 3+b=2 at 3");
         assertThat(store.counts().watchers()).isEqualTo(1);
     }
 
     @Test
-    void an_idle_watcher_ends_within_a_second_of_losing_its_permission() {
+    void idle_watcher_ends_within_a_second_of_losing_its_permission() {
         watch("a");
         watch("b");
-        workers.pass(5 * SECOND);
-        assertThat(heard()).containsExactly("created 0 at 1", "created 1 at 1");
+        workers.advanceTime(5 * SECOND);
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "created 1 at 1");
 
-        rights.become("a");
-        workers.pass(SECOND);
+        permissions.denyKey("a");
+        workers.advanceTime(SECOND);
 
-        assertThat(heard()).containsExactly("ended 0 PERMISSION_DENIED at 1");
+        assertThat(drainMessages()).containsExactly("ended 0 PERMISSION_DENIED at 1");
         assertThat(store.counts().watchers()).isEqualTo(1);
     }
 
     @Test
-    void idle_watchers_are_checked_again_after_a_time_without_streams() {
+    void periodic_permission_check_restarts_when_a_new_stream_opens() {
         watch("a");
         stream.close();
-        workers.pass(SECOND);
-        stream = store.open(watch, rights);
+        workers.advanceTime(SECOND);
+        stream = store.open(watch, permissions);
         watch("a");
-        heard();
+        drainMessages();
 
-        rights.become("a");
-        workers.pass(SECOND);
+        permissions.denyKey("a");
+        workers.advanceTime(SECOND);
 
-        assertThat(heard()).containsExactly("ended 0 PERMISSION_DENIED at 1");
+        assertThat(drainMessages()).containsExactly("ended 0 PERMISSION_DENIED at 1");
     }
 
     @Test
-    void others_who_watch_the_same_go_on_hearing() {
-        RecordedWatch other = new RecordedWatch();
+    void revoking_a_permission_does_not_affect_other_streams_on_the_same_key() {
+        RecordingWatchListener other = new RecordingWatchListener();
         watch("a");
         store.open(other).create(WatchSpec.of(KeyRange.of(bytes("a")), 0));
         watch("a");
-        workers.settle();
-        other.heard();
+        workers.runUntilIdle();
+        other.drainMessages();
 
-        rights.become("a");
+        permissions.denyKey("a");
         store.put("a", "1");
-        workers.settle();
+        workers.runUntilIdle();
 
-        assertThat(other.heard()).containsExactly("0: 2+a=1 at 2");
+        assertThat(other.drainMessages()).containsExactly("0: 2+a=1 at 2");
     }
 }

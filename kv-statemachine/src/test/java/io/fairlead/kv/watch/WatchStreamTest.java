@@ -22,16 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchStreamTest {
     private static final KeyRange A = KeyRange.of("a".getBytes(US_ASCII));
     private static final KeyRange B = KeyRange.of("b".getBytes(US_ASCII));
-    private static final long INTERVAL = WatchedStore.PROGRESS.toNanos();
+    private static final long INTERVAL = WatchedStore.PROGRESS_INTERVAL.toNanos();
 
     private final SeededWorkers workers = new SeededWorkers(1);
-    private final RecordedWatch watch = new RecordedWatch();
+    private final RecordingWatchListener watch = new RecordingWatchListener();
     private WatchedStore store;
     private WatchStream stream;
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        store = new WatchedStore(directory, workers, Limits.USUAL);
+        store = new WatchedStore(directory, workers, WatchLimits.DEFAULT);
         stream = store.open(watch);
     }
 
@@ -40,29 +40,29 @@ class WatchStreamTest {
         store.close();
     }
 
-    private List<String> received() {
-        workers.settle();
-        return watch.heard();
+    private List<String> drainMessages() {
+        workers.runUntilIdle();
+        return watch.drainMessages();
     }
 
-    private void create(WatchSpec... specs) {
+    private void createWatchers(WatchSpec... specs) {
         List.of(specs).forEach(stream::create);
-        assertThat(received()).hasSameSizeAs(specs).allMatch(line -> line.startsWith("created"));
+        assertThat(drainMessages()).hasSameSizeAs(specs).allMatch(line -> line.startsWith("created"));
     }
 
     private void cancel(long id) {
         stream.cancel(id);
-        assertThat(received()).singleElement().asString().startsWith("cancelled " + id);
+        assertThat(drainMessages()).singleElement().asString().startsWith("cancelled " + id);
     }
 
-    private static WatchSpec withProgress(KeyRange range, long from) {
+    private static WatchSpec specWithProgressNotify(KeyRange range, long from) {
         return new WatchSpec(range, from, false, true, true, 0, true);
     }
 
     @Test
     void watchers_of_one_key_keep_their_own_options() {
         store.put("a", "1");
-        create(
+        createWatchers(
                 WatchSpec.of(A, 0),
                 new WatchSpec(A, 0, true, true, true, 0, false),
                 new WatchSpec(A, 0, false, false, true, 0, false),
@@ -70,31 +70,31 @@ class WatchStreamTest {
                 new WatchSpec(A, 0, true, false, true, 0, false));
 
         store.put("a", "2");
-        assertThat(received()).containsExactlyInAnyOrder("0: 3+a=2 at 3", "1: 3+a=2(1) at 3", "3: 3+a=2 at 3");
+        assertThat(drainMessages()).containsExactlyInAnyOrder("0: 3+a=2 at 3", "1: 3+a=2(1) at 3", "3: 3+a=2 at 3");
         cancel(1);
         cancel(3);
         store.delete("a");
-        assertThat(received()).containsExactlyInAnyOrder("0: 4-a at 4", "2: 4-a at 4", "4: 4-a(2) at 4");
+        assertThat(drainMessages()).containsExactlyInAnyOrder("0: 4-a at 4", "2: 4-a at 4", "4: 4-a(2) at 4");
     }
 
     @Test
     void cancelling_watchers_of_one_key_in_any_order_keeps_the_others() {
         WatchSpec spec = WatchSpec.of(A, 0);
-        create(spec, spec, spec, spec, spec);
+        createWatchers(spec, spec, spec, spec, spec);
 
         cancel(2);
         cancel(1);
         store.put("a", "1");
-        assertThat(received()).containsExactlyInAnyOrder("0: 2+a=1 at 2", "3: 2+a=1 at 2", "4: 2+a=1 at 2");
+        assertThat(drainMessages()).containsExactlyInAnyOrder("0: 2+a=1 at 2", "3: 2+a=1 at 2", "4: 2+a=1 at 2");
 
         cancel(4);
         cancel(3);
         store.put("a", "2");
-        assertThat(received()).containsExactly("0: 3+a=2 at 3");
+        assertThat(drainMessages()).containsExactly("0: 3+a=2 at 3");
 
         cancel(0);
         store.put("a", "3");
-        assertThat(workers.step())
+        assertThat(workers.runOneTask())
                 .as("a write of the unwatched key wakes a worker")
                 .isFalse();
     }
@@ -107,7 +107,7 @@ class WatchStreamTest {
 
         stream.create(new WatchSpec(KeyRange.between(A.from(), new byte[] {'c'}), 2, false, true, true, 400, false));
 
-        assertThat(received()).containsExactly("created 0 at 4", "0: 2+a=1 at 2", "0: 3+a=2 3+b=2 at 4");
+        assertThat(drainMessages()).containsExactly("created 0 at 4", "0: 2+a=1 at 2", "0: 3+a=2 3+b=2 at 4");
     }
 
     /** More than 1,000 previous values are read from disk, while the earlier event is still in memory. */
@@ -116,12 +116,12 @@ class WatchStreamTest {
         store.txn(IntStream.range(0, 1_001)
                 .mapToObj(i -> put(putRequest("k" + i, "v")))
                 .toArray(RequestOp[]::new));
-        create(new WatchSpec(KeyRange.all(), 0, true, true, true, 0, false));
+        createWatchers(new WatchSpec(KeyRange.all(), 0, true, true, true, 0, false));
 
         store.put("a", "1");
         store.deleteAll("k", "l");
 
-        List<String> messages = received();
+        List<String> messages = drainMessages();
         assertThat(messages).hasSize(2).startsWith("0: 3+a=1 at 3");
         assertThat(messages.get(1).split(" "))
                 .filteredOn(word -> word.endsWith("(v)"))
@@ -130,117 +130,121 @@ class WatchStreamTest {
 
     @Test
     void no_revision_is_added_to_a_message_that_has_reached_the_size_limit() {
-        String half = "v".repeat((int) Limits.USUAL.messageBytes() / 2);
+        String half = "v".repeat((int) WatchLimits.DEFAULT.messageBytes() / 2);
         for (int i = 0; i < 3; i++) {
             store.put("a", half);
         }
 
         stream.create(WatchSpec.of(A, 2));
 
-        assertThat(received())
+        assertThat(drainMessages())
                 .map(line -> line.replace(half, "v"))
                 .containsExactly("created 0 at 4", "0: 2+a=v 3+a=v at 3", "0: 4+a=v at 4");
     }
 
     @Test
     void progress_includes_an_installed_snapshot_without_a_later_write(@TempDir Path other) throws IOException {
-        try (WatchedStore leader = new WatchedStore(other, new SeededWorkers(0), Limits.USUAL)) {
+        try (WatchedStore leader = new WatchedStore(other, new SeededWorkers(0), WatchLimits.DEFAULT)) {
             leader.put("b", "1");
             store.restore(leader.snapshot(), leader.index());
         }
-        create(WatchSpec.of(A, 0));
+        createWatchers(WatchSpec.of(A, 0));
 
         stream.requestProgress();
 
-        assertThat(received()).containsExactly("progress -1 at 2");
+        assertThat(drainMessages()).containsExactly("progress -1 at 2");
     }
 
     @Test
     void paused_watcher_resumes_from_memory_within_the_revision() {
-        create(new WatchSpec(KeyRange.all(), 0, false, true, true, 1, false));
-        watch.takeOnly(2);
+        createWatchers(new WatchSpec(KeyRange.all(), 0, false, true, true, 1, false));
+        watch.setCapacity(2);
         store.txn(put(putRequest("a", "1")), put(putRequest("b", "1")), put(putRequest("c", "1")));
-        assertThat(received()).containsExactly("0: 2+a=1 ... at 2", "0: 2+b=1 ... at 2");
+        assertThat(drainMessages()).containsExactly("0: 2+a=1 ... at 2", "0: 2+b=1 ... at 2");
 
-        watch.takeOnly(10);
+        watch.setCapacity(10);
         stream.resume();
-        assertThat(received()).containsExactly("0: 2+c=1 at 2");
+        assertThat(drainMessages()).containsExactly("0: 2+c=1 at 2");
 
         stream.resume();
-        assertThat(received()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
     }
 
     @Test
     void progress_waits_until_the_start_revision_of_a_watcher_is_the_next_one() {
-        create(WatchSpec.of(A, 4));
+        createWatchers(WatchSpec.of(A, 4));
         store.put("b", "1");
         stream.requestProgress();
-        assertThat(received()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
 
         store.put("b", "2");
         stream.requestProgress();
-        assertThat(received()).containsExactly("progress -1 at 3");
+        assertThat(drainMessages()).containsExactly("progress -1 at 3");
     }
 
     @Test
     void cancelled_watcher_of_a_future_revision_does_not_block_progress() {
-        create(WatchSpec.of(A, 0), WatchSpec.of(A, 100));
+        createWatchers(WatchSpec.of(A, 0), WatchSpec.of(A, 100));
         cancel(1);
 
         stream.requestProgress();
 
-        assertThat(received()).containsExactly("progress -1 at 1");
+        assertThat(drainMessages()).containsExactly("progress -1 at 1");
     }
 
     @Test
     void progress_request_is_kept_if_the_events_before_it_fill_the_listener() {
-        create(WatchSpec.of(A, 0));
-        watch.takeOnly(1);
+        createWatchers(WatchSpec.of(A, 0));
+        watch.setCapacity(1);
         stream.requestProgress();
         store.put("a", "1");
-        assertThat(received()).containsExactly("0: 2+a=1 at 2");
+        assertThat(drainMessages()).containsExactly("0: 2+a=1 at 2");
 
-        watch.takeOnly(10);
+        watch.setCapacity(10);
         stream.resume();
 
-        assertThat(received()).containsExactly("progress -1 at 2");
+        assertThat(drainMessages()).containsExactly("progress -1 at 2");
     }
 
     @Test
     void progress_request_for_a_future_revision_is_answered_after_several_commits() {
-        create(WatchSpec.of(A, 0));
+        createWatchers(WatchSpec.of(A, 0));
         stream.requestProgress(4);
         for (int revision = 2; revision <= 4; revision++) {
-            assertThat(received()).isEmpty();
+            assertThat(drainMessages()).isEmpty();
             store.put("b", "v");
         }
-        assertThat(received()).containsExactly("progress -1 at 4");
+        assertThat(drainMessages()).containsExactly("progress -1 at 4");
 
         store.put("b", "v");
-        assertThat(workers.step()).as("a later write wakes a worker").isFalse();
+        assertThat(workers.runOneTask()).as("a later write wakes a worker").isFalse();
     }
 
     @Test
     void periodic_progress_is_sent_once_to_each_watcher_that_requested_it() {
-        create(WatchSpec.of(A, 0), withProgress(A, 0), withProgress(B, 0), withProgress(B, 100));
+        createWatchers(
+                WatchSpec.of(A, 0),
+                specWithProgressNotify(A, 0),
+                specWithProgressNotify(B, 0),
+                specWithProgressNotify(B, 100));
 
-        workers.pass(INTERVAL);
-        assertThat(received()).containsExactlyInAnyOrder("progress 1 at 1", "progress 2 at 1");
+        workers.advanceTime(INTERVAL);
+        assertThat(drainMessages()).containsExactlyInAnyOrder("progress 1 at 1", "progress 2 at 1");
 
-        watch.takeOnly(0);
-        workers.pass(INTERVAL);
-        assertThat(received()).isEmpty();
+        watch.setCapacity(0);
+        workers.advanceTime(INTERVAL);
+        assertThat(drainMessages()).isEmpty();
     }
 
     @Test
     void closing_a_stream_twice_releases_its_watchers_and_timer_once() {
-        create(withProgress(A, 0));
+        createWatchers(specWithProgressNotify(A, 0));
 
         stream.close();
         stream.close();
         stream.create(WatchSpec.of(B, 0));
 
-        assertThat(received()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
         assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
         assertThat(workers.scheduledTimers()).isZero();
     }
@@ -248,23 +252,23 @@ class WatchStreamTest {
     @Test
     void ended_watcher_no_longer_counts_against_the_limit() {
         stream = store.open(watch, new OneWatcher());
-        create(WatchSpec.of(A, 0));
+        createWatchers(WatchSpec.of(A, 0));
 
         stream.create(WatchSpec.of(B, 0));
-        assertThat(received()).containsExactly("too many: one watcher");
+        assertThat(drainMessages()).containsExactly("too many: one watcher");
         store.put("b", "1");
-        assertThat(received()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
 
         cancel(0);
-        create(WatchSpec.of(B, 0));
+        createWatchers(WatchSpec.of(B, 0));
     }
 
     @Test
-    void listener_is_told_the_key_bytes_of_each_request_that_leaves_the_queue() {
-        create(WatchSpec.of(KeyRange.between(new byte[] {1, 2}, new byte[] {3, 4, 5}), 0));
+    void listener_receives_the_key_size_of_each_dequeued_request() {
+        createWatchers(WatchSpec.of(KeyRange.between(new byte[] {1, 2}, new byte[] {3, 4, 5}), 0));
         assertThat(watch.dequeuedKeyBytes()).isEqualTo(5);
 
-        create(WatchSpec.of(KeyRange.between(new byte[] {1, 2}, null), 0));
+        createWatchers(WatchSpec.of(KeyRange.between(new byte[] {1, 2}, null), 0));
         assertThat(watch.dequeuedKeyBytes()).isEqualTo(7);
     }
 

@@ -17,20 +17,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the basic behavior of watchers, one rule per test. */
 class WatchTest {
-    private static final long PROGRESS_NANOS = WatchedStore.PROGRESS.toNanos();
-    private static final int CROWD = Limits.USUAL.crowdMessages();
+    private static final long PROGRESS_NANOS = WatchedStore.PROGRESS_INTERVAL.toNanos();
+    private static final int BATCHING_THRESHOLD = WatchLimits.DEFAULT.batchingThreshold();
 
     @TempDir
     Path directory;
 
     private final SeededWorkers workers = new SeededWorkers(1);
-    private final RecordedWatch watch = new RecordedWatch();
+    private final RecordingWatchListener watch = new RecordingWatchListener();
     private WatchedStore store;
     private WatchStream stream;
 
     @BeforeEach
     void open() {
-        store = new WatchedStore(directory.resolve("kv"), workers, Limits.USUAL);
+        store = new WatchedStore(directory.resolve("kv"), workers, WatchLimits.DEFAULT);
         stream = store.open(watch);
     }
 
@@ -39,9 +39,9 @@ class WatchTest {
         store.close();
     }
 
-    private List<String> heard() {
-        workers.settle();
-        return watch.heard();
+    private List<String> drainMessages() {
+        workers.runUntilIdle();
+        return watch.drainMessages();
     }
 
     private static KeyRange key(String key) {
@@ -53,34 +53,34 @@ class WatchTest {
     }
 
     @Test
-    void a_watcher_hears_what_happens_to_its_key_from_now_on() {
+    void watcher_receives_only_new_events_for_its_key() {
         store.put("a", "1");
         stream.create(WatchSpec.of(key("a"), 0));
-        assertThat(heard()).containsExactly("created 0 at 2");
+        assertThat(drainMessages()).containsExactly("created 0 at 2");
 
         store.put("a", "2");
         store.put("b", "3");
-        assertThat(heard()).containsExactly("0: 3+a=2 at 3");
+        assertThat(drainMessages()).containsExactly("0: 3+a=2 at 3");
         store.delete("a");
 
-        assertThat(heard()).containsExactly("0: 5-a at 5");
+        assertThat(drainMessages()).containsExactly("0: 5-a at 5");
     }
 
     @Test
-    void a_crowd_hears_of_the_first_change_at_once_and_of_those_that_follow_closely_together() {
-        gatherCrowd("a");
+    void many_watchers_receive_the_first_event_immediately_and_later_events_in_batches() {
+        createManyWatchers("a");
 
         store.put("a", "1");
-        assertThat(heard()).hasSize(CROWD).contains("0: 2+a=1 at 2");
+        assertThat(drainMessages()).hasSize(BATCHING_THRESHOLD).contains("0: 2+a=1 at 2");
         store.put("a", "2");
-        assertThat(heard()).isEmpty();
+        assertThat(drainMessages()).isEmpty();
         store.put("a", "3");
-        workers.pass(WatchLoop.REST_NANOS);
-        assertThat(heard()).hasSize(CROWD).contains("0: 3+a=2 4+a=3 at 4");
+        workers.advanceTime(WatchLoop.BATCHING_INTERVAL_NANOS);
+        assertThat(drainMessages()).hasSize(BATCHING_THRESHOLD).contains("0: 3+a=2 4+a=3 at 4");
 
-        workers.pass(WatchLoop.REST_NANOS);
+        workers.advanceTime(WatchLoop.BATCHING_INTERVAL_NANOS);
         store.put("a", "4");
-        assertThat(heard()).hasSize(CROWD).contains("0: 5+a=4 at 5");
+        assertThat(drainMessages()).hasSize(BATCHING_THRESHOLD).contains("0: 5+a=4 at 5");
     }
 
     @Test
@@ -88,124 +88,125 @@ class WatchTest {
         for (int i = 0; i < 100; i++) {
             stream.create(WatchSpec.of(key("a"), 0));
         }
-        assertThat(heard()).hasSize(100);
+        assertThat(drainMessages()).hasSize(100);
 
-        for (int sent = 0; sent < CROWD; sent += 100) {
+        for (int sent = 0; sent < BATCHING_THRESHOLD; sent += 100) {
             store.put("a", "1");
-            assertThat(heard()).hasSize(100);
+            assertThat(drainMessages()).hasSize(100);
         }
         store.put("a", "2");
-        assertThat(heard()).isEmpty();
-        workers.pass(WatchLoop.REST_NANOS);
-        assertThat(heard()).hasSize(100);
+        assertThat(drainMessages()).isEmpty();
+        workers.advanceTime(WatchLoop.BATCHING_INTERVAL_NANOS);
+        assertThat(drainMessages()).hasSize(100);
     }
 
     @Test
-    void nobody_waits_because_a_crowd_does() {
-        gatherCrowd("a");
-        RecordedWatch alone = new RecordedWatch();
-        store.open(alone).create(WatchSpec.of(key("lock"), 0));
+    void batched_delivery_does_not_delay_watchers_of_other_keys() {
+        createManyWatchers("a");
+        RecordingWatchListener unbatched = new RecordingWatchListener();
+        store.open(unbatched).create(WatchSpec.of(key("lock"), 0));
         store.put("a", "1");
-        workers.settle();
+        workers.runUntilIdle();
 
         store.put("lock", "free");
-        workers.settle();
+        workers.runUntilIdle();
 
-        assertThat(alone.heard()).endsWith("0: 3+lock=free at 3");
+        assertThat(unbatched.drainMessages()).endsWith("0: 3+lock=free at 3");
     }
 
     @Test
-    void progress_does_not_overtake_what_has_gathered_for_a_crowd() {
-        gatherCrowd("a");
+    void progress_notification_follows_pending_batched_events() {
+        createManyWatchers("a");
         store.put("a", "1");
-        assertThat(heard()).hasSize(CROWD);
+        assertThat(drainMessages()).hasSize(BATCHING_THRESHOLD);
         store.put("a", "2");
 
         stream.requestProgress();
 
-        assertThat(heard()).hasSize(CROWD + 1).endsWith("progress -1 at 3");
+        assertThat(drainMessages()).hasSize(BATCHING_THRESHOLD + 1).endsWith("progress -1 at 3");
     }
 
-    private void gatherCrowd(String key) {
-        for (int i = 0; i < CROWD; i++) {
+    private void createManyWatchers(String key) {
+        for (int i = 0; i < BATCHING_THRESHOLD; i++) {
             stream.create(WatchSpec.of(key(key), 0));
         }
-        assertThat(heard()).hasSize(CROWD);
+        assertThat(drainMessages()).hasSize(BATCHING_THRESHOLD);
     }
 
     @Test
-    void a_watcher_that_begins_in_the_past_hears_all_since_and_goes_on() {
+    void watcher_from_a_past_revision_receives_history_and_then_new_events() {
         store.put("a", "1");
         store.put("b", "2");
         store.put("a", "3");
         stream.create(WatchSpec.of(key("a"), 2));
-        assertThat(heard()).containsExactly("created 0 at 4", "0: 2+a=1 4+a=3 at 4");
+        assertThat(drainMessages()).containsExactly("created 0 at 4", "0: 2+a=1 4+a=3 at 4");
 
         store.put("a", "4");
 
-        assertThat(heard()).containsExactly("0: 5+a=4 at 5");
+        assertThat(drainMessages()).containsExactly("0: 5+a=4 at 5");
     }
 
     @Test
-    void a_watcher_of_the_future_is_silent_until_then() {
+    void watcher_from_a_future_revision_receives_no_earlier_events() {
         stream.create(WatchSpec.of(key("a"), 4));
-        workers.settle();
+        workers.runUntilIdle();
         store.put("a", "1");
         store.put("a", "2");
-        assertThat(heard()).containsExactly("created 0 at 1");
+        assertThat(drainMessages()).containsExactly("created 0 at 1");
 
         store.put("a", "3");
 
-        assertThat(heard()).containsExactly("0: 4+a=3 at 4");
+        assertThat(drainMessages()).containsExactly("0: 4+a=3 at 4");
     }
 
     @Test
-    void changes_of_one_transaction_come_in_one_message_in_its_order() {
+    void events_of_one_transaction_arrive_in_order_in_one_message() {
         stream.create(WatchSpec.of(prefix("k"), 0));
-        workers.settle();
+        workers.runUntilIdle();
         store.txn(put(putRequest("k2", "1")), put(putRequest("k1", "2")));
         store.deleteAll("k", "l");
 
-        assertThat(heard()).containsExactly("created 0 at 1", "0: 2+k2=1 2+k1=2 3-k1 3-k2 at 3");
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "0: 2+k2=1 2+k1=2 3-k1 3-k2 at 3");
     }
 
     @Test
-    void previous_versions_come_with_live_and_with_old_events() {
+    void previous_values_are_included_in_live_and_historical_events() {
         store.put("a", "1");
         store.put("a", "2");
         stream.create(new WatchSpec(key("a"), 2, true, true, true, 0, false));
-        assertThat(heard()).containsExactly("created 0 at 3", "0: 2+a=1 3+a=2(1) at 3");
+        assertThat(drainMessages()).containsExactly("created 0 at 3", "0: 2+a=1 3+a=2(1) at 3");
 
         store.delete("a");
         store.compact(4); // The event must include the previous value despite this compaction.
 
-        assertThat(heard()).containsExactly("0: 4-a(2) at 4");
+        assertThat(drainMessages()).containsExactly("0: 4-a(2) at 4");
     }
 
     @Test
     void filters_leave_out_puts_or_deletions() {
         stream.create(new WatchSpec(key("a"), 0, false, false, true, 0, false));
         stream.create(new WatchSpec(key("a"), 0, false, true, false, 0, false));
-        workers.settle();
+        workers.runUntilIdle();
         store.put("a", "1");
         store.delete("a");
 
-        assertThat(heard()).containsExactly("created 0 at 1", "created 1 at 1", "1: 2+a=1 at 2", "0: 3-a at 3");
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "created 1 at 1", "1: 2+a=1 at 2", "0: 3-a at 3");
     }
 
     @Test
-    void a_watcher_of_a_compacted_revision_is_made_and_ended() {
+    void watcher_of_a_compacted_revision_is_created_and_then_cancelled() {
         store.put("a", "1");
         store.put("a", "2");
         store.compact(3);
         stream.create(WatchSpec.of(key("a"), 2));
         stream.create(WatchSpec.of(key("a"), 3));
 
-        assertThat(heard()).containsExactly("created 0 at 3", "compacted 0 at 3", "created 1 at 3", "1: 3+a=2 at 3");
+        assertThat(drainMessages())
+                .containsExactly("created 0 at 3", "compacted 0 at 3", "created 1 at 3", "1: 3+a=2 at 3");
     }
 
     @Test
-    void numbers_are_free_or_given_and_never_given_twice() {
+    void assigned_watch_ids_are_unique_and_duplicate_ids_are_rejected() {
         stream.create(1, WatchSpec.of(key("a"), 0));
         stream.create(WatchSpec.of(key("a"), 0));
         stream.create(WatchSpec.of(key("a"), 0));
@@ -214,7 +215,7 @@ class WatchTest {
         stream.cancel(2);
         stream.create(WatchSpec.of(key("a"), 0));
 
-        assertThat(heard())
+        assertThat(drainMessages())
                 .containsExactly(
                         "created 1 at 1",
                         "created 0 at 1",
@@ -225,46 +226,46 @@ class WatchTest {
     }
 
     @Test
-    void what_cannot_be_watched_is_refused() {
+    void watch_with_a_negative_revision_or_an_empty_range_is_rejected() {
         stream.create(WatchSpec.of(key("a"), -1));
         stream.create(WatchSpec.of(KeyRange.of(new byte[] {2}, new byte[] {1}), 0));
 
-        assertThat(heard()).containsExactly("refused NEGATIVE_REVISION at 1", "refused EMPTY_RANGE at 1");
+        assertThat(drainMessages()).containsExactly("refused NEGATIVE_REVISION at 1", "refused EMPTY_RANGE at 1");
     }
 
     @Test
-    void a_cancelled_watcher_hears_no_more() {
+    void cancelled_watcher_receives_no_events() {
         stream.create(WatchSpec.of(key("a"), 0));
         stream.cancel(0);
-        workers.settle();
+        workers.runUntilIdle();
         store.put("a", "1");
 
-        assertThat(heard()).containsExactly("created 0 at 1", "cancelled 0 at 1");
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "cancelled 0 at 1");
     }
 
     @Test
-    void a_hearer_that_is_slow_gets_the_rest_when_it_can_take_it() {
-        watch.takeOnly(2);
+    void slow_listener_receives_pending_events_when_it_resumes() {
+        watch.setCapacity(2);
         stream.create(WatchSpec.of(key("a"), 0));
-        workers.settle();
+        workers.runUntilIdle();
         for (int i = 2; i < 5; i++) {
             store.put("a", "" + i);
-            workers.settle();
+            workers.runUntilIdle();
         }
-        assertThat(heard()).containsExactly("created 0 at 1", "0: 2+a=2 at 2");
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "0: 2+a=2 at 2");
 
-        watch.takeOnly(10);
+        watch.setCapacity(10);
         stream.resume();
 
-        assertThat(heard()).containsExactly("0: 3+a=3 4+a=4 at 4");
+        assertThat(drainMessages()).containsExactly("0: 3+a=3 4+a=4 at 4");
     }
 
     @Test
-    void a_snapshot_that_takes_the_stores_place_loses_nothing() throws IOException {
+    void watcher_misses_no_events_across_a_snapshot_restore() throws IOException {
         store.put("a", "1");
         stream.create(WatchSpec.of(key("a"), 0));
-        workers.settle();
-        try (WatchedStore other = new WatchedStore(directory.resolve("other"), workers, Limits.USUAL)) {
+        workers.runUntilIdle();
+        try (WatchedStore other = new WatchedStore(directory.resolve("other"), workers, WatchLimits.DEFAULT)) {
             for (int i = 1; i < 6; i++) {
                 other.put("a", "" + i);
             }
@@ -272,35 +273,36 @@ class WatchTest {
         }
         store.put("a", "6");
 
-        assertThat(heard()).containsExactly("created 0 at 2", "0: 3+a=2 4+a=3 5+a=4 6+a=5 7+a=6 at 7");
+        assertThat(drainMessages()).containsExactly("created 0 at 2", "0: 3+a=2 4+a=3 5+a=4 6+a=5 7+a=6 at 7");
     }
 
     @Test
-    void progress_is_told_on_request_if_all_watchers_know_everything() {
+    void requested_progress_is_sent_only_when_all_watchers_are_synced() {
         stream.requestProgress();
         stream.create(WatchSpec.of(key("a"), 0));
         stream.requestProgress();
         store.put("b", "1");
-        workers.settle();
+        workers.runUntilIdle();
         stream.requestProgress();
-        workers.settle();
+        workers.runUntilIdle();
         stream.create(WatchSpec.of(key("a"), 4));
         stream.requestProgress();
 
-        assertThat(heard()).containsExactly("created 0 at 2", "progress -1 at 2", "progress -1 at 2", "created 1 at 2");
+        assertThat(drainMessages())
+                .containsExactly("created 0 at 2", "progress -1 at 2", "progress -1 at 2", "created 1 at 2");
     }
 
     @Test
-    void progress_is_reported_now_and_then_unless_something_was_told() {
+    void periodic_progress_is_skipped_for_an_interval_with_events() {
         stream.create(new WatchSpec(key("a"), 0, false, true, true, 0, true));
         stream.create(WatchSpec.of(key("a"), 0));
         store.put("b", "1");
-        workers.pass(PROGRESS_NANOS);
+        workers.advanceTime(PROGRESS_NANOS);
         store.put("a", "1");
-        workers.pass(PROGRESS_NANOS);
-        workers.pass(PROGRESS_NANOS);
+        workers.advanceTime(PROGRESS_NANOS);
+        workers.advanceTime(PROGRESS_NANOS);
 
-        assertThat(heard())
+        assertThat(drainMessages())
                 .containsExactly(
                         "created 0 at 2",
                         "created 1 at 2",
@@ -311,27 +313,27 @@ class WatchTest {
     }
 
     @Test
-    void a_slow_hearer_holds_up_nobody_else() {
-        RecordedWatch slow = new RecordedWatch();
-        slow.takeOnly(1);
+    void slow_listener_does_not_block_other_streams() {
+        RecordingWatchListener slow = new RecordingWatchListener();
+        slow.setCapacity(1);
         store.open(slow).create(WatchSpec.of(key("a"), 0));
         stream.create(WatchSpec.of(key("a"), 0));
-        workers.settle();
+        workers.runUntilIdle();
         store.put("a", "1");
         store.put("a", "2");
 
-        assertThat(heard()).containsExactly("created 0 at 1", "0: 2+a=1 3+a=2 at 3");
-        assertThat(slow.heard()).containsExactly("created 0 at 1");
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "0: 2+a=1 3+a=2 at 3");
+        assertThat(slow.drainMessages()).containsExactly("created 0 at 1");
         assertThat(store.counts()).isEqualTo(new WatchCounts(2, 2, 1, 2));
     }
 
     @Test
-    void one_who_lags_behind_far_does_not_keep_others_waiting() {
+    void lagging_watcher_does_not_starve_other_watchers() {
         for (int i = 0; i < 300; i++) {
             store.put("a", "" + i);
         }
         store.close();
-        store = new WatchedStore(directory.resolve("kv"), workers, new Limits(10, 4000));
+        store = new WatchedStore(directory.resolve("kv"), workers, new WatchLimits(10, 4000));
         store.compact(1);
         for (int i = (int) store.index(); i < 301; i++) {
             store.put("a", "" + i);
@@ -340,20 +342,23 @@ class WatchTest {
         stream.create(WatchSpec.of(key("a"), 2));
         stream.create(WatchSpec.of(key("a"), 300));
 
-        List<String> heard = heard();
+        List<String> messages = drainMessages();
 
-        String first =
-                heard.stream().filter(line -> line.startsWith("1:")).findFirst().orElseThrow();
-        assertThat(heard.indexOf(first) - heard.indexOf("created 1 at 301")).isLessThan(10);
-        assertThat(heard).hasSizeGreaterThan(30);
+        String first = messages.stream()
+                .filter(line -> line.startsWith("1:"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(messages.indexOf(first) - messages.indexOf("created 1 at 301"))
+                .isLessThan(10);
+        assertThat(messages).hasSizeGreaterThan(30);
     }
 
     @Test
-    void a_revision_that_is_too_large_for_memory_comes_in_parts() {
+    void oversized_revision_is_delivered_in_fragments() {
         int megabyte = 1 << 20;
         stream.create(WatchSpec.of(prefix("k"), 0));
         stream.create(new WatchSpec(prefix("k"), 0, false, true, true, 2 * megabyte + 1000, false));
-        workers.settle();
+        workers.runUntilIdle();
         RequestOp[] puts = new RequestOp[18];
         for (int i = 0; i < puts.length; i++) {
             puts[i] = put(putRequest("k" + i, "x".repeat(megabyte)));
@@ -361,90 +366,90 @@ class WatchTest {
         store.txn(puts);
         store.compact(2); // A compaction must not cancel watchers whose listener keeps up.
 
-        List<String> heard =
-                heard().stream().map(line -> line.replaceAll("=x+", "")).toList();
+        List<String> messages =
+                drainMessages().stream().map(line -> line.replaceAll("=x+", "")).toList();
 
-        assertThat(heard).hasSize(2 + 2 + 9);
-        assertThat(heard)
+        assertThat(messages).hasSize(2 + 2 + 9);
+        assertThat(messages)
                 .filteredOn(line -> line.startsWith("0:"))
                 .satisfiesExactly(
                         part -> assertThat(part).startsWith("0: 2+k0 2+k1 ").endsWith(" ... at 2"),
                         part -> assertThat(part).endsWith(" 2+k17 at 2"));
-        assertThat(heard).filteredOn(line -> line.startsWith("1:")).first().isEqualTo("1: 2+k0 2+k1 ... at 2");
-        assertThat(heard).filteredOn(line -> line.startsWith("1:")).last().isEqualTo("1: 2+k16 2+k17 at 2");
+        assertThat(messages).filteredOn(line -> line.startsWith("1:")).first().isEqualTo("1: 2+k0 2+k1 ... at 2");
+        assertThat(messages).filteredOn(line -> line.startsWith("1:")).last().isEqualTo("1: 2+k16 2+k17 at 2");
     }
 
     @Test
-    void a_stream_that_is_closed_leaves_nothing_behind() {
+    void closing_a_stream_removes_all_its_watchers() {
         for (int i = 0; i < 2500; i++) {
             stream.create(WatchSpec.of(key("k" + i), i % 2));
         }
-        workers.settle();
+        workers.runUntilIdle();
         assertThat(store.counts()).isEqualTo(new WatchCounts(1, 2500, 0, 0));
 
         stream.close();
         stream.create(WatchSpec.of(key("a"), 0));
-        workers.settle();
-        watch.takeOnly(0);
+        workers.runUntilIdle();
+        watch.setCapacity(0);
         store.put("k1", "1");
 
-        assertThat(workers.step()).as("the write wakes a worker").isFalse();
+        assertThat(workers.runOneTask()).as("the write wakes a worker").isFalse();
         assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
     }
 
     @Test
-    void changes_that_nobody_watches_wake_nobody() {
+    void writes_to_unwatched_keys_do_not_wake_a_worker() {
         stream.create(WatchSpec.of(key("b"), 0));
         stream.create(WatchSpec.of(KeyRange.between(new byte[] {'c'}, new byte[] {'d'}), 0));
-        workers.settle();
+        workers.runUntilIdle();
 
         store.put("a", "1");
         store.put("b2", "1");
         store.put("d", "1");
 
-        assertThat(workers.step()).isFalse();
+        assertThat(workers.runOneTask()).isFalse();
     }
 
     @Test
-    void a_hearer_that_fails_ends_its_own_stream_alone() {
-        RecordedWatch other = new RecordedWatch();
+    void listener_failure_closes_only_its_own_stream() {
+        RecordingWatchListener other = new RecordingWatchListener();
         store.open(other).create(WatchSpec.of(key("a"), 0));
         stream.create(WatchSpec.of(key("a"), 0));
-        workers.settle();
-        watch.failOnce();
+        workers.runUntilIdle();
+        watch.failOnNextMessage();
         store.put("a", "1");
 
-        assertThat(heard()).containsExactly("created 0 at 1", "abandoned");
-        assertThat(other.heard()).containsExactly("created 0 at 1", "0: 2+a=1 at 2");
+        assertThat(drainMessages()).containsExactly("created 0 at 1", "abandoned");
+        assertThat(other.drainMessages()).containsExactly("created 0 at 1", "0: 2+a=1 at 2");
     }
 
     @Test
-    void a_client_that_asks_without_end_and_reads_no_answer_is_given_up() {
-        watch.takeOnly(0);
+    void stream_with_too_many_pending_requests_is_aborted() {
+        watch.setCapacity(0);
         for (int i = 0; i < 10_001; i++) {
             stream.create(WatchSpec.of(key("a"), 0));
         }
 
-        assertThat(heard()).containsExactly("abandoned");
+        assertThat(drainMessages()).containsExactly("abandoned");
         assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
     }
 
     @Test
-    void a_slow_hearer_who_is_further_behind_than_memory_reaches_is_served_from_disk() {
+    void slow_listener_catches_up_from_disk_after_events_are_evicted_from_memory() {
         store.close();
-        store = new WatchedStore(directory.resolve("kv"), workers, new Limits(3, 500));
+        store = new WatchedStore(directory.resolve("kv"), workers, new WatchLimits(3, 500));
         stream = store.open(watch);
-        watch.takeOnly(1);
+        watch.setCapacity(1);
         stream.create(WatchSpec.of(key("a"), 0));
         for (int i = 1; i <= 7; i++) {
-            workers.settle();
+            workers.runUntilIdle();
             store.put("a", "" + i);
         }
-        workers.settle();
-        watch.takeOnly(10);
+        workers.runUntilIdle();
+        watch.setCapacity(10);
         stream.resume();
 
-        String told = String.join(" ", heard()).replaceAll("( at \\d+)? 0:", "");
-        assertThat(told).isEqualTo("created 0 2+a=1 3+a=2 4+a=3 5+a=4 6+a=5 7+a=6 8+a=7 at 8");
+        String received = String.join(" ", drainMessages()).replaceAll("( at \\d+)? 0:", "");
+        assertThat(received).isEqualTo("created 0 2+a=1 3+a=2 4+a=3 5+a=4 6+a=5 7+a=6 8+a=7 at 8");
     }
 }

@@ -22,12 +22,12 @@ class WatchThreadsTest {
     Path directory;
 
     /** A listener that expects consecutive revisions, because every revision changes the watched key. */
-    private static final class Counting implements WatchListener {
+    private static final class SequenceChecker implements WatchListener {
         private final long from;
         private final CountDownLatch done;
         private long next;
 
-        Counting(long from, CountDownLatch done) {
+        SequenceChecker(long from, CountDownLatch done) {
             this.from = from;
             this.done = done;
         }
@@ -40,7 +40,7 @@ class WatchThreadsTest {
         @Override
         public void created(long watchId, long revision) {
             next = from == 0 ? revision + 1 : from;
-            countIfDone();
+            signalIfDone();
         }
 
         @Override
@@ -51,10 +51,10 @@ class WatchThreadsTest {
                 }
                 next++;
             }
-            countIfDone();
+            signalIfDone();
         }
 
-        private void countIfDone() {
+        private void signalIfDone() {
             if (next == REVISIONS + 1) {
                 done.countDown();
             }
@@ -74,18 +74,19 @@ class WatchThreadsTest {
     }
 
     @Test
-    void nothing_falls_between_what_was_and_what_comes() throws InterruptedException {
+    void no_event_is_lost_between_history_and_live_delivery() throws InterruptedException {
         CountDownLatch done = new CountDownLatch(WATCHERS);
         Random random = new Random(1);
         KeyRange key = KeyRange.of("a".getBytes(StandardCharsets.US_ASCII));
-        try (WatchedStore store = new WatchedStore(directory, new ThreadWorkers("test-"), new Limits(100, 50_000))) {
+        try (WatchedStore store =
+                new WatchedStore(directory, new ThreadWorkers("test-"), new WatchLimits(100, 50_000))) {
             int next = 0;
             for (int revision = 2; revision <= REVISIONS; revision++) {
                 if (next < WATCHERS && revision >= next * (REVISIONS / WATCHERS)) {
                     next++;
                     long from = random.nextBoolean() ? 0 : 2 + random.nextInt(revision);
                     // The watch thread creates the watcher asynchronously, while this thread continues to write.
-                    store.open(new Counting(from, done)).create(WatchSpec.of(key, from));
+                    store.open(new SequenceChecker(from, done)).create(WatchSpec.of(key, from));
                 }
                 store.put("a", "1");
             }

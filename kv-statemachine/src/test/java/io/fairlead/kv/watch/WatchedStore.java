@@ -27,14 +27,14 @@ import java.util.concurrent.CompletionStage;
 
 /** A test store that delivers watch events on workers supplied by the test. */
 final class WatchedStore implements AutoCloseable {
-    static final Duration PROGRESS = Duration.ofMinutes(10);
+    static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     private final KvStateMachine machine;
     private long index;
 
-    WatchedStore(Path directory, Workers workers, Limits limits) {
+    WatchedStore(Path directory, Workers workers, WatchLimits limits) {
         machine = KvStateMachine.open(directory, KvOptions.defaults());
-        machine.watches().start(workers, PROGRESS, limits);
+        machine.watches().start(workers, PROGRESS_INTERVAL, limits);
         index = machine.store().appliedIndex();
     }
 
@@ -46,8 +46,8 @@ final class WatchedStore implements AutoCloseable {
         return machine.watches().open(listener, rights);
     }
 
-    CompletionStage<List<WatcherStatus>> watching(KeyRange range, int most) {
-        return machine.watches().watching(range, most);
+    CompletionStage<List<WatcherStatus>> listWatchers(KeyRange range, int limit) {
+        return machine.watches().watching(range, limit);
     }
 
     WatchCounts counts() {

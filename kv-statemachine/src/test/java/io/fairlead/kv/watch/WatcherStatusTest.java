@@ -21,7 +21,7 @@ class WatcherStatusTest {
     private final SeededWorkers workers = new SeededWorkers(1);
     private WatchedStore store;
 
-    private record Somebody(String user, String address) implements WatchRights {
+    private record TestClient(String user, String address) implements WatchRights {
         @Override
         public long revision() {
             return 0;
@@ -35,7 +35,7 @@ class WatcherStatusTest {
 
     @BeforeEach
     void open() {
-        store = new WatchedStore(directory.resolve("kv"), workers, Limits.USUAL);
+        store = new WatchedStore(directory.resolve("kv"), workers, WatchLimits.DEFAULT);
     }
 
     @AfterEach
@@ -43,57 +43,58 @@ class WatcherStatusTest {
         store.close();
     }
 
-    private static KeyRange below(String prefix) {
+    private static KeyRange prefixRange(String prefix) {
         return KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private RecordedWatch watch(String user, String prefix) {
-        RecordedWatch watch = new RecordedWatch();
-        store.open(watch, new Somebody(user, "10.0.0.1:" + user.length())).create(WatchSpec.of(below(prefix), 0));
-        workers.settle();
+    private RecordingWatchListener watch(String user, String prefix) {
+        RecordingWatchListener watch = new RecordingWatchListener();
+        store.open(watch, new TestClient(user, "10.0.0.1:" + user.length()))
+                .create(WatchSpec.of(prefixRange(prefix), 0));
+        workers.runUntilIdle();
         return watch;
     }
 
-    private List<WatcherStatus> watching(String prefix, int most) {
-        var asked = store.watching(below(prefix), most).toCompletableFuture();
-        workers.settle();
-        return asked.join();
+    private List<WatcherStatus> listWatchers(String prefix, int limit) {
+        var result = store.listWatchers(prefixRange(prefix), limit).toCompletableFuture();
+        workers.runUntilIdle();
+        return result.join();
     }
 
     @Test
-    void whoever_is_told_of_one_of_the_keys_is_named() {
+    void listing_includes_watchers_whose_range_overlaps_the_prefix() {
         watch("orders", "a/");
         watch("payments", "a/b/");
         watch("mail", "c/");
 
-        assertThat(watching("a/b/", 10)).extracting(WatcherStatus::user).containsExactly("orders", "payments");
-        assertThat(watching("a/c/", 10)).extracting(WatcherStatus::user).containsExactly("orders");
-        assertThat(watching("b/", 10)).isEmpty();
-        assertThat(watching("", 2)).hasSize(2);
+        assertThat(listWatchers("a/b/", 10)).extracting(WatcherStatus::user).containsExactly("orders", "payments");
+        assertThat(listWatchers("a/c/", 10)).extracting(WatcherStatus::user).containsExactly("orders");
+        assertThat(listWatchers("b/", 10)).isEmpty();
+        assertThat(listWatchers("", 2)).hasSize(2);
     }
 
     @Test
-    void who_reads_nothing_is_as_far_as_it_was_told() {
+    void slow_watcher_is_listed_with_its_last_delivered_revision() {
         watch("quick", "a/");
-        RecordedWatch slow = watch("slow", "a/");
+        RecordingWatchListener slow = watch("slow", "a/");
         store.put("a/1", "1");
-        workers.settle();
-        slow.takeOnly(0);
+        workers.runUntilIdle();
+        slow.setCapacity(0);
         store.put("a/2", "2");
         store.put("a/3", "3");
-        workers.settle();
+        workers.runUntilIdle();
 
-        assertThat(watching("a/", 10))
+        assertThat(listWatchers("a/", 10))
                 .satisfiesExactlyInAnyOrder(
-                        one -> assertThat(one.revision()).isEqualTo(4),
-                        other -> assertThat(other.revision()).isBetween(2L, 3L));
+                        synced -> assertThat(synced.revision()).isEqualTo(4),
+                        lagging -> assertThat(lagging.revision()).isBetween(2L, 3L));
     }
 
     @Test
-    void the_server_s_own_watchers_are_nobody() {
-        store.open(new RecordedWatch()).create(WatchSpec.of(below("a/"), 0));
-        workers.settle();
+    void internal_watchers_are_not_listed() {
+        store.open(new RecordingWatchListener()).create(WatchSpec.of(prefixRange("a/"), 0));
+        workers.runUntilIdle();
 
-        assertThat(watching("a/", 10)).isEmpty();
+        assertThat(listWatchers("a/", 10)).isEmpty();
     }
 }

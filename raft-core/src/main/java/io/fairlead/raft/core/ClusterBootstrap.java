@@ -24,55 +24,55 @@ import org.jspecify.annotations.Nullable;
 final class ClusterBootstrap {
     private final RaftServer server;
     private final long self;
-    private final long life;
+    private final long processRun;
 
-    private long call;
-    private long nextCallAt;
+    private long probeId;
+    private long nextProbeNanos;
     private long latestTerm;
 
     /** The voters that have reported an empty log in the current probe round, each with its process run ID. */
-    private SortedMap<Long, Long> present = new TreeMap<>();
+    private SortedMap<Long, Long> emptyVoters = new TreeMap<>();
 
-    private SortedMap<Long, Long> presentBefore = new TreeMap<>();
+    private SortedMap<Long, Long> previousEmptyVoters = new TreeMap<>();
 
     /** The voters that were started with other settings than this member, each with a description of the difference. */
-    private final SortedMap<Long, String> dissenting = new TreeMap<>();
+    private final SortedMap<Long, String> mismatchedVoters = new TreeMap<>();
 
     /** Whether a voter has reported that it has a log, which means that the cluster already exists. */
-    private boolean late;
+    private boolean clusterExists;
 
-    private boolean proven;
-    private final long reportsFrom;
-    private SortedSet<Long> reported = new TreeSet<>();
+    private boolean allLogsEmpty;
+    private final long reportAfterNanos;
+    private SortedSet<Long> reportedVoters = new TreeSet<>();
 
     /** Creates the bootstrap state. {@code processRun} must be different on every start of this member. */
-    ClusterBootstrap(RaftServer server, long life, long now) {
+    ClusterBootstrap(RaftServer server, long processRun, long now) {
         this.server = server;
         this.self = server.settings.memberId();
-        this.life = life;
-        this.call = life;
-        this.nextCallAt = now;
-        this.reportsFrom = now + 2 * server.settings.electionTimeoutNanos();
+        this.processRun = processRun;
+        this.probeId = processRun;
+        this.nextProbeNanos = now;
+        this.reportAfterNanos = now + 2 * server.settings.electionTimeoutNanos();
     }
 
-    private boolean isEmpty() {
-        return server.log.lastIndex() == 0 && !server.standing().hasLost();
+    private boolean isLogEmpty() {
+        return server.log.lastIndex() == 0 && !server.repairState().hasLost();
     }
 
     /** Returns whether this member is a voter with an empty disk, and so may take part in bootstrapping. */
-    boolean isOpen() {
-        return server.standing() == Standing.UNPROVEN
-                && isEmpty()
+    boolean mayBootstrap() {
+        return server.repairState() == Standing.UNPROVEN
+                && isLogEmpty()
                 && server.configuration().isVoter(self);
     }
 
-    boolean isLate() {
-        return late;
+    boolean clusterExists() {
+        return clusterExists;
     }
 
     /** Returns whether all voters have reported an empty log in two consecutive probe rounds. */
-    boolean isProven() {
-        return proven && isOpen();
+    boolean areAllLogsEmpty() {
+        return allLogsEmpty && mayBootstrap();
     }
 
     /** Returns the highest term that any voter has reported. */
@@ -81,96 +81,98 @@ final class ClusterBootstrap {
     }
 
     /** Returns the voters that have not yet confirmed an empty log in the current probe round. */
-    SortedSet<Long> silent() {
+    SortedSet<Long> missingVoters() {
         Configuration configuration = server.configuration();
-        SortedSet<Long> silent = new TreeSet<>(configuration.voters());
-        silent.remove(self);
-        silent.removeAll(present.keySet());
-        return silent;
+        SortedSet<Long> missingVoters = new TreeSet<>(configuration.voters());
+        missingVoters.remove(self);
+        missingVoters.removeAll(emptyVoters.keySet());
+        return missingVoters;
     }
 
     /** Returns the voters that were started with other settings, each with a description of the difference. */
-    SortedMap<Long, String> dissenting() {
-        return dissenting;
+    SortedMap<Long, String> mismatchedVoters() {
+        return mismatchedVoters;
     }
 
     /** Sends the bootstrap probe to the voters that have not responded, once per heartbeat interval. */
-    void step(long now) {
-        if (proven || !isOpen() || now < nextCallAt) {
+    void sendProbesIfDue(long now) {
+        if (allLogsEmpty || !mayBootstrap() || now < nextProbeNanos) {
             return;
         }
-        SortedSet<Long> silent = silent();
-        for (Long voter : silent) {
-            server.send(new RollCall(self, voter, call));
+        SortedSet<Long> missingVoters = missingVoters();
+        for (Long voter : missingVoters) {
+            server.send(new RollCall(self, voter, probeId));
         }
-        nextCallAt = now + server.settings.heartbeatIntervalNanos();
-        report(silent, now);
+        nextProbeNanos = now + server.settings.heartbeatIntervalNanos();
+        reportMissingVoters(missingVoters, now);
     }
 
-    private void report(SortedSet<Long> silent, long now) {
-        silent.removeAll(dissenting.keySet());
-        if (now >= reportsFrom && !late && !silent.equals(reported)) {
-            reported = silent;
-            if (!silent.isEmpty()) {
-                server.outbox.foundersAwaited(silent);
+    private void reportMissingVoters(SortedSet<Long> missingVoters, long now) {
+        missingVoters.removeAll(mismatchedVoters.keySet());
+        if (now >= reportAfterNanos && !clusterExists && !missingVoters.equals(reportedVoters)) {
+            reportedVoters = missingVoters;
+            if (!missingVoters.isEmpty()) {
+                server.outbox.onBootstrapWaiting(missingVoters);
             }
         }
     }
 
     /** Returns the time at which the next bootstrap probes are due. */
     long deadline() {
-        return !proven && isOpen() ? nextCallAt : Long.MAX_VALUE;
+        return !allLogsEmpty && mayBootstrap() ? nextProbeNanos : Long.MAX_VALUE;
     }
 
-    void onRollCall(RollCall request) {
+    void onBootstrapProbe(RollCall request) {
         server.send(new RollCallReply(
-                self, request.from(), request.call(), life, server.term(), isEmpty(), server.configuration()));
+                self, request.from(), request.call(), processRun, server.term(), isLogEmpty(), server.configuration()));
     }
 
     void onReply(RollCallReply reply, long now) {
-        if (reply.call() != call || !isOpen() || !server.configuration().isVoter(reply.from())) {
+        if (reply.call() != probeId
+                || !mayBootstrap()
+                || !server.configuration().isVoter(reply.from())) {
             return;
         }
-        late |= !reply.empty();
-        if (!reply.empty() || !agrees(reply.from(), reply.configuration())) {
+        clusterExists |= !reply.empty();
+        if (!reply.empty() || !checkSameSettings(reply.from(), reply.configuration())) {
             return;
         }
         latestTerm = Math.max(latestTerm, reply.term());
-        present.put(reply.from(), reply.life());
-        if (silent().isEmpty()) {
-            proven = present.equals(presentBefore);
-            presentBefore = present;
-            present = new TreeMap<>();
-            call++;
-            nextCallAt = now;
+        emptyVoters.put(reply.from(), reply.life());
+        if (missingVoters().isEmpty()) {
+            allLogsEmpty = emptyVoters.equals(previousEmptyVoters);
+            previousEmptyVoters = emptyVoters;
+            emptyVoters = new TreeMap<>();
+            probeId++;
+            nextProbeNanos = now;
         }
     }
 
-    private boolean agrees(long member, Configuration theirs) {
-        String why = theirs.members().isEmpty() ? null : difference(theirs, server.configuration());
-        if (why == null) {
-            dissenting.remove(member);
+    private boolean checkSameSettings(long member, Configuration remote) {
+        String reason = remote.members().isEmpty() ? null : describeDifference(remote, server.configuration());
+        if (reason == null) {
+            mismatchedVoters.remove(member);
             return true;
         }
-        if (!why.equals(dissenting.put(member, why))) {
-            server.outbox.founderDiffers(member, why);
+        if (!reason.equals(mismatchedVoters.put(member, reason))) {
+            server.outbox.onBootstrapMismatch(member, reason);
         }
         return false;
     }
 
-    private static @Nullable String difference(Configuration theirs, Configuration ours) {
-        if (!theirs.voters().equals(ours.voters())) {
-            return "was started with the voters " + theirs.voters() + ", but this member with " + ours.voters();
+    private static @Nullable String describeDifference(Configuration remote, Configuration local) {
+        if (!remote.voters().equals(local.voters())) {
+            return "was started with the voters " + remote.voters() + ", but this member with " + local.voters();
         }
-        if (theirs.leaderLease() != ours.leaderLease()) {
+        if (remote.leaderLease() != local.leaderLease()) {
             return "was started "
-                    + (theirs.leaderLease()
+                    + (remote.leaderLease()
                             ? "with leader leases, but this member without them"
                             : "without leader leases, but this member with them");
         }
-        return theirs.sessions().agreesWith(ours.sessions())
+        return remote.sessions().agreesWith(local.sessions())
                 ? null
-                : "was opened " + theirs.sessions().inWords() + ", but this member "
-                        + ours.sessions().inWords();
+                : "was opened " + remote.sessions().inWords() + ", but this member "
+                        + local.sessions().inWords();
     }
 }

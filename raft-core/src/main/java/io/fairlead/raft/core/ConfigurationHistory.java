@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import java.util.ArrayList;
@@ -15,12 +15,12 @@ final class ConfigurationHistory {
         history.addAll(restored);
     }
 
-    ConfigurationAt inForce() {
+    ConfigurationAt active() {
         return history.get(history.size() - 1);
     }
 
     /** Returns the configuration that was active at {@code index}. */
-    ConfigurationAt at(long index) {
+    ConfigurationAt activeAt(long index) {
         int i = history.size() - 1;
         while (i > 0 && history.get(i).id().index() > index) {
             i--;
@@ -29,14 +29,14 @@ final class ConfigurationHistory {
     }
 
     /** Returns whether a member is a voter in any retained configuration up to {@code index}. */
-    boolean hadVote(long member, long index) {
+    boolean wasVoter(long member, long index) {
         return history.stream()
                 .anyMatch(each ->
                         each.id().index() <= index && each.configuration().isVoter(member));
     }
 
     /** Returns the log index since which leases have been continuously enabled. Valid only while they are enabled. */
-    long leasesSince() {
+    long leasesEnabledSinceIndex() {
         int i = history.size() - 1;
         while (i > 0 && history.get(i - 1).configuration().leaderLease()) {
             i--;
@@ -45,14 +45,14 @@ final class ConfigurationHistory {
     }
 
     void append(EntryId id, Configuration configuration) {
-        Invariant.checkOrder("configuration index", inForce().id().index(), "next configuration index", id.index());
+        Invariant.checkOrder("configuration index", active().id().index(), "next configuration index", id.index());
         history.add(new ConfigurationAt(id, configuration));
     }
 
     /** Removes the configurations at or after {@code index}, and returns whether there were any. */
     boolean truncateFrom(long index) {
         boolean changed = false;
-        while (history.size() > 1 && inForce().id().index() >= index) {
+        while (history.size() > 1 && active().id().index() >= index) {
             history.remove(history.size() - 1);
             changed = true;
         }

@@ -13,9 +13,9 @@ final class ConfigurationSteps {
 
     /** Returns the members that are voters in {@code target} but not in {@code old}. They must catch up first. */
     static SortedSet<Long> newVoters(Configuration old, Configuration target) {
-        SortedSet<Long> coming = new TreeSet<>(target.voters());
-        coming.removeAll(old.voters());
-        return coming;
+        SortedSet<Long> added = new TreeSet<>(target.voters());
+        added.removeAll(old.voters());
+        return added;
     }
 
     /** Returns {@code old} with a learner added for each voter of {@code target} that is not a member yet. */
@@ -44,10 +44,10 @@ final class ConfigurationSteps {
      * new one (dissertation §4.1). Otherwise returns the joint configuration C_old,new: with a direct switch, two
      * disjoint majorities could each elect a leader in the same term (§6, figure 10).
      */
-    static Configuration firstStep(Configuration old, Configuration target) {
-        SortedSet<Long> different = new TreeSet<>(old.voters());
-        different.removeAll(target.voters());
-        if (different.size() + newVoters(old, target).size() <= 1) {
+    static Configuration nextConfiguration(Configuration old, Configuration target) {
+        SortedSet<Long> removedVoters = new TreeSet<>(old.voters());
+        removedVoters.removeAll(target.voters());
+        if (removedVoters.size() + newVoters(old, target).size() <= 1) {
             return target;
         }
         SortedSet<Long> learners = new TreeSet<>(target.learners());
@@ -70,7 +70,7 @@ final class ConfigurationSteps {
     }
 
     /** Returns the final configuration C_new that follows the joint configuration C_old,new. */
-    static Configuration leaveJoint(Configuration joint) {
+    static Configuration leaveJointConsensus(Configuration joint) {
         SortedSet<Long> learners = new TreeSet<>(joint.learners());
         learners.addAll(joint.learnersNext());
         List<Member> members = joint.members().stream()

@@ -9,13 +9,13 @@ final class ElectionTimer {
      * The minimum number of election timeouts before a quiesced follower checks its leader, or a removed member
      * campaigns again. The actual wait is random, up to twice as long.
      */
-    private static final int QUIET_TIMEOUTS = 64;
+    private static final int LONG_WAIT_TIMEOUTS = 64;
 
     /**
      * The number of election timeouts without leader contact after which a member accepts a removal that is in its log.
      * A member that was added again, and is only replaying its old removal, is contacted sooner.
      */
-    private static final int FAREWELL_TIMEOUTS = 5;
+    private static final int REMOVAL_GRACE_TIMEOUTS = 5;
 
     /**
      * The number of consecutive elections that use the normal timeout. One split vote is common, and must not delay a
@@ -34,8 +34,8 @@ final class ElectionTimer {
     private long lastLeaderContact = Progress.NEVER;
     private boolean rearmedAfterPause;
     private boolean suspended;
-    private boolean unwanted;
-    private boolean hasWaitedInVain;
+    private boolean removed;
+    private boolean hasTimedOut;
 
     /** The number of consecutive terms in which this member has voted and no entry is known to be committed. */
     private int elections;
@@ -58,14 +58,14 @@ final class ElectionTimer {
     }
 
     /** Returns whether the election timer has expired since the last contact with a leader. */
-    boolean hasWaitedInVain() {
-        return hasWaitedInVain;
+    boolean hasTimedOut() {
+        return hasTimedOut;
     }
 
     /** Starts the election timer. A sole voter campaigns immediately, because there can be no other leader. */
-    void begin(long now) {
+    void start(long now) {
         reset(now);
-        if (server.candidacy.isOnlyVoter()) {
+        if (server.eligibility.isOnlyVoter()) {
             deadline = now;
         }
     }
@@ -78,17 +78,17 @@ final class ElectionTimer {
         if (suspended) {
             suspended = false;
             // Quiescence ends, so stickiness again expires one timeout after the last leader contact.
-            promise(lastLeaderContact);
+            startLeaderStickiness(lastLeaderContact);
         }
-        if (!server.candidacy.mayStand()) {
-            deadline = server.candidacy.seemsRemoved() && !unwanted
-                    ? now + FAREWELL_TIMEOUTS * timeoutNanos
+        if (!server.eligibility.isEligible()) {
+            deadline = server.eligibility.seemsRemoved() && !removed
+                    ? now + REMOVAL_GRACE_TIMEOUTS * timeoutNanos
                     : Long.MAX_VALUE;
-        } else if (unwanted) {
-            deadline = longAfter(now);
+        } else if (removed) {
+            deadline = drawLongDeadline(now);
         } else {
-            long wait = timeoutNanos << Math.max(0, failedElections() - NORMAL_ELECTIONS);
-            deadline = now + wait + random.below(wait) + precedence();
+            long wait = timeoutNanos << Math.max(0, updateFailedElections() - NORMAL_ELECTIONS);
+            deadline = now + wait + random.nextBelow(wait) + priorityDelayNanos();
         }
     }
 
@@ -97,9 +97,9 @@ final class ElectionTimer {
      * takes longer than the timeout, every election is abandoned for the next one, so the timeout grows until one
      * succeeds.
      */
-    void voted(long now) {
+    void onVoteCast(long now) {
         if (lastVoteTerm < server.term()) {
-            elections = Math.min(failedElections() + 1, NORMAL_ELECTIONS + MAX_DOUBLINGS);
+            elections = Math.min(updateFailedElections() + 1, NORMAL_ELECTIONS + MAX_DOUBLINGS);
             lastVoteTerm = server.term();
             lastVoteNanos = now;
         }
@@ -112,46 +112,46 @@ final class ElectionTimer {
     }
 
     /** Returns the number of failed elections in a row, after resetting it if the latest election led to a commit. */
-    private int failedElections() {
+    private int updateFailedElections() {
         if (elections > 0 && server.log.termAt(server.log.commitIndex()) >= lastVoteTerm) {
             elections = 0;
         }
         return elections;
     }
 
-    private long longAfter(long now) {
-        return now + QUIET_TIMEOUTS * timeoutNanos + random.below(QUIET_TIMEOUTS * timeoutNanos);
+    private long drawLongDeadline(long now) {
+        return now + LONG_WAIT_TIMEOUTS * timeoutNanos + random.nextBelow(LONG_WAIT_TIMEOUTS * timeoutNanos);
     }
 
     /** Marks this member as removed from the group. It then campaigns rarely or never, until a leader contacts it. */
-    void retire(long now) {
-        unwanted = true;
+    void markRemoved(long now) {
+        removed = true;
         reset(now);
     }
 
     /** Returns whether so much time has passed without leader contact that a removal in the log is taken as final. */
-    boolean isForsaken(long now) {
-        return now - lastLeaderContact >= FAREWELL_TIMEOUTS * timeoutNanos;
+    boolean isRemovalGraceOver(long now) {
+        return now - lastLeaderContact >= REMOVAL_GRACE_TIMEOUTS * timeoutNanos;
     }
 
-    boolean isUnwanted() {
-        return unwanted;
+    boolean isRemoved() {
+        return removed;
     }
 
     /**
      * Returns the extra delay that lets voters with a higher priority campaign first. Only the first timeout has it.
      */
-    private long precedence() {
-        return !hasWaitedInVain && server.candidacy.othersHavePriority() ? timeoutNanos / 2 : 0;
+    private long priorityDelayNanos() {
+        return !hasTimedOut && server.eligibility.hasHigherPriorityVoter() ? timeoutNanos / 2 : 0;
     }
 
     /**
      * Handles the expiry of the timer, and returns whether the leader should be considered lost. A very late tick means
      * that this process was paused and may have unread heartbeats, so the member first waits once more.
      */
-    boolean expire(long now) {
+    boolean onDeadline(long now) {
         if (suspended) {
-            server.quiet.listen(now);
+            server.quiescence.resumeTimerAndProbeLeader(now);
             return false;
         }
         boolean paused = now - deadline > timeoutNanos / 2;
@@ -160,24 +160,24 @@ final class ElectionTimer {
             rearmedAfterPause = true;
             return false;
         }
-        hasWaitedInVain = true;
+        hasTimedOut = true;
         return true;
     }
 
     /** Records contact with the leader, which restarts the election timer and the stickiness period. */
-    void heardLeader(long now) {
+    void onLeaderContact(long now) {
         lastLeaderContact = now;
         rearmedAfterPause = false;
-        hasWaitedInVain = false;
-        unwanted = false;
-        promise(now);
+        hasTimedOut = false;
+        removed = false;
+        startLeaderStickiness(now);
         reset(now);
     }
 
     /** Suspends the election timer for quiescence. The leader is assumed to be alive as long as its node is. */
     void suspend(long now) {
         suspended = true;
-        deadline = longAfter(now);
+        deadline = drawLongDeadline(now);
         stickyUntil = Long.MAX_VALUE;
     }
 
@@ -190,27 +190,27 @@ final class ElectionTimer {
      * whichever is later. An earlier start could let this member campaign while the leader's lease is still valid.
      */
     void resume(long since) {
-        long heard = Math.max(since, lastLeaderContact);
-        reset(heard);
-        promise(heard);
+        long contactNanos = Math.max(since, lastLeaderContact);
+        reset(contactNanos);
+        startLeaderStickiness(contactNanos);
     }
 
     /** Starts the leader stickiness period, in which this member rejects candidates for one election timeout. */
-    void promise(long now) {
+    void startLeaderStickiness(long now) {
         stickyUntil = now + timeoutNanos;
     }
 
     /** Ends leader stickiness, because this member is starting a campaign itself. */
-    void forgetLeader() {
+    void endLeaderStickiness() {
         stickyUntil = Progress.NEVER;
         suspended = false;
     }
 
-    long promisedFor(long now) {
+    long remainingStickinessNanos(long now) {
         return stickyUntil - now;
     }
 
-    boolean hasPromised(long now) {
+    boolean isWithinStickyPeriod(long now) {
         return now < stickyUntil;
     }
 }

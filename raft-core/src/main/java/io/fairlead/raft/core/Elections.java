@@ -20,7 +20,7 @@ final class Elections {
     private final long self;
 
     /** The voters that rejected this member's latest campaign, with their reasons. */
-    private final TreeMap<Long, Refusal> refusals = new TreeMap<>();
+    private final TreeMap<Long, Refusal> rejections = new TreeMap<>();
 
     Elections(RaftServer server) {
         this.server = server;
@@ -33,22 +33,22 @@ final class Elections {
      * committed entries (§5.4.1). An incoming snapshot is about to replace its log and its configuration.
      */
     boolean mayCampaign() {
-        return server.candidacy.mayStand()
+        return server.eligibility.isEligible()
                 && server.leadership() == null
-                && !server.incoming.isUnderWay()
-                && !server.repair.isNeeded()
-                && !server.disk.isSick();
+                && !server.snapshotHandler.isInProgress()
+                && !server.repair.isActive()
+                && !server.disk.isStalled();
     }
 
     /** Returns the voters that rejected the latest campaign, with their reasons, for diagnostics. */
-    SortedMap<Long, Refusal> refusals() {
-        return refusals;
+    SortedMap<Long, Refusal> rejections() {
+        return rejections;
     }
 
-    private void note(Role.Campaign campaign, long voter, Refusal refusal) {
-        campaign.record(voter, refusal == Refusal.NONE);
+    private void recordVote(Role.Campaign campaign, long voter, Refusal refusal) {
+        campaign.recordVote(voter, refusal == Refusal.NONE);
         if (refusal != Refusal.NONE) {
-            refusals.put(voter, refusal);
+            rejections.put(voter, refusal);
         }
     }
 
@@ -59,12 +59,12 @@ final class Elections {
      */
     void startPreVote(long now) {
         Role.PreCandidate campaign = server.roles.becomePreCandidate("election timeout elapsed without a leader", now);
-        refusals.clear();
-        campaign.record(self, true);
+        rejections.clear();
+        campaign.recordVote(self, true);
         for (Long voter : otherVoters()) {
-            server.send(new RequestPreVote(self, voter, server.term() + 1, log.last()));
+            server.send(new RequestPreVote(self, voter, server.term() + 1, log.lastEntryId()));
         }
-        conclude(campaign, now);
+        tallyVotes(campaign, now);
     }
 
     /**
@@ -73,18 +73,18 @@ final class Elections {
      * 2, dissertation §3.8).
      */
     void startElection(boolean transfer, long now) {
-        refusals.clear();
+        rejections.clear();
         server.roles.becomeCandidate(transfer, now);
         for (Long voter : otherVoters()) {
-            server.sendWhenDurable(new RequestVote(self, voter, server.term(), log.last(), transfer));
+            server.sendWhenDurable(new RequestVote(self, voter, server.term(), log.lastEntryId(), transfer));
         }
     }
 
     /** Counts this candidate's own vote, now that its term and vote are on disk. */
     void onOwnVoteDurable(long now) {
-        if (server.roles.current() instanceof Role.Candidate campaign) {
-            campaign.record(self, true);
-            conclude(campaign, now);
+        if (server.roles.currentRole() instanceof Role.Candidate campaign) {
+            campaign.recordVote(self, true);
+            tallyVotes(campaign, now);
         }
     }
 
@@ -97,7 +97,7 @@ final class Elections {
     }
 
     void onRequestPreVote(RequestPreVote request, long now) {
-        Refusal refusal = judgePreVote(request, now);
+        Refusal refusal = checkPreVote(request, now);
         // A grant carries the requested term, so that the requester can tell it from a grant for another term. A
         // rejection carries this member's term, so that a requester with a stale term can catch up. Otherwise the
         // member with the best log could be rejected forever (pre-vote: dissertation §9.6).
@@ -109,31 +109,31 @@ final class Elections {
      * Returns the reason to reject a pre-vote, or {@code NONE} to grant it. A pre-vote changes neither the term, the
      * vote nor the election timer, so it can be granted to several members.
      */
-    private Refusal judgePreVote(RequestPreVote request, long now) {
-        if (request.term() <= server.term() && !couldVoteAgain(request)) {
+    private Refusal checkPreVote(RequestPreVote request, long now) {
+        if (request.term() <= server.term() && !hasVotedForRequester(request)) {
             return Refusal.STALE_TERM;
         }
         if (!server.repair.mayVoteFor(request.last())) {
             return Refusal.IN_REPAIR;
         }
-        if (server.disk.isSick()) {
+        if (server.disk.isStalled()) {
             return Refusal.SICK_DISK;
         }
-        if (server.candidacy.isSticky(now) && request.from() != server.leader()) {
-            return stickiness(request.from());
+        if (server.eligibility.isLeaderSticky(now) && request.from() != server.leader()) {
+            return leaderStickinessReason(request.from());
         }
-        if (isStranger(request.from(), request.last())) {
+        if (isUnknownBootstrapCandidate(request.from(), request.last())) {
             return Refusal.REMOVED;
         }
-        if (!upToDate(request.last())) {
+        if (!isLogUpToDate(request.last())) {
             return Refusal.LOG_BEHIND;
         }
-        return wantsToStandFirst(request) ? Refusal.LOWER_PRIORITY : Refusal.NONE;
+        return shouldCampaignFirst(request) ? Refusal.LOWER_PRIORITY : Refusal.NONE;
     }
 
     /** Returns the reason to give a candidate that is rejected because of leader stickiness. */
-    private Refusal stickiness(long candidate) {
-        if (server.leadership() != null && server.candidacy.isRemoved(candidate)) {
+    private Refusal leaderStickinessReason(long candidate) {
+        if (server.leadership() != null && server.eligibility.isRemoved(candidate)) {
             return Refusal.REMOVED;
         }
         return server.leader() == 0 ? Refusal.RESTART_SILENCE : Refusal.LEADER_ALIVE;
@@ -143,24 +143,24 @@ final class Elections {
      * Returns whether this member should campaign instead of the requester: their logs are equal and it has the higher
      * priority. This ends with its first election timeout, so that it cannot block elections.
      */
-    private boolean wantsToStandFirst(RequestPreVote request) {
+    private boolean shouldCampaignFirst(RequestPreVote request) {
         Configuration configuration = server.configuration();
         return configuration.isVoter(request.from())
                 && configuration.priority(request.from()) < configuration.priority(self)
-                && request.last().equals(log.last())
-                && !server.timer.hasWaitedInVain()
+                && request.last().equals(log.lastEntryId())
+                && !server.timer.hasTimedOut()
                 && mayCampaign();
     }
 
     /**
      * Returns whether the pre-vote is for the current term, and from the candidate that already has this member's vote.
      */
-    private boolean couldVoteAgain(RequestPreVote request) {
+    private boolean hasVotedForRequester(RequestPreVote request) {
         return request.term() == server.term() && server.votedFor() == request.from();
     }
 
-    private boolean upToDate(EntryId candidateLast) {
-        return candidateLast.isAtLeastAsUpToDateAs(log.last());
+    private boolean isLogUpToDate(EntryId candidateLast) {
+        return candidateLast.isAtLeastAsUpToDateAs(log.lastEntryId());
     }
 
     void onRequestPreVoteReply(RequestPreVoteReply reply, long now) {
@@ -171,12 +171,12 @@ final class Elections {
             return;
         }
         if (reply.refusal() == Refusal.REMOVED && reply.leader() == reply.from() && reply.term() == server.term()) {
-            removed(reply.leader(), now);
+            onRemovedFromGroup(reply.leader(), now);
         }
-        if (server.roles.current() instanceof Role.PreCandidate campaign
+        if (server.roles.currentRole() instanceof Role.PreCandidate campaign
                 && (!reply.granted() || reply.term() == server.term() + 1)) {
-            note(campaign, reply.from(), reply.refusal());
-            conclude(campaign, now);
+            recordVote(campaign, reply.from(), reply.refusal());
+            tallyVotes(campaign, now);
         }
     }
 
@@ -186,11 +186,11 @@ final class Elections {
      *
      * @param leader the leader that reported the removal, or 0 if it is known only from the log
      */
-    void removed(long leader, long now) {
-        boolean news = !server.timer.isUnwanted();
-        server.timer.retire(now);
-        if (news && server.candidacy.wasVoter()) {
-            server.outbox.removed(leader);
+    void onRemovedFromGroup(long leader, long now) {
+        boolean firstNotice = !server.timer.isRemoved();
+        server.timer.markRemoved(now);
+        if (firstNotice && server.eligibility.checkWasVoter()) {
+            server.outbox.onRemovedFromGroup(leader);
         }
     }
 
@@ -198,37 +198,38 @@ final class Elections {
         // This member remembers only its vote in the current term, so a vote in an earlier term could be its second
         // one. The rejection tells the candidate the current term (§5.1).
         if (request.term() < server.term()) {
-            refuse(request, Refusal.STALE_TERM);
+            rejectVote(request, Refusal.STALE_TERM);
             return;
         }
         // While a leader is alive, reject candidates without adopting their term, which would depose that leader
         // (dissertation §4.2.3). There are two exceptions, and neither can break a lease:
         // - In a leadership transfer, the leader has requested this election and has stopped using its lease.
         // - If the candidate is the known leader itself, it has restarted or stepped down.
-        boolean sticky = server.candidacy.isSticky(now) && !request.transfer() && request.from() != server.leader();
+        boolean sticky =
+                server.eligibility.isLeaderSticky(now) && !request.transfer() && request.from() != server.leader();
         if (request.term() > server.term()) {
             if (sticky) {
-                refuse(request, stickiness(request.from()));
+                rejectVote(request, leaderStickinessReason(request.from()));
                 return;
             }
             server.roles.becomeFollower(request.term(), 0, "a candidate has a higher term", now);
         }
-        Refusal refusal = judgeVote(request);
+        Refusal refusal = checkVote(request);
         if (refusal != Refusal.NONE) {
-            refuse(request, refusal);
+            rejectVote(request, refusal);
             return;
         }
         server.persistent.vote(request.term(), request.from(), request.last());
         // Only a granted vote restarts the timer (figure 2). Otherwise a candidate that cannot win could keep the other
         // members from campaigning.
-        server.timer.voted(now);
+        server.timer.onVoteCast(now);
         // Sync the vote before responding, or this member could restart and vote again in this term (figure 2).
         server.sendWhenDurable(
                 new RequestVoteReply(self, request.from(), server.term(), Refusal.NONE, server.leader()));
     }
 
     /** Returns the reason to reject a vote request of the current term, or {@code NONE} to grant it (figure 2). */
-    private Refusal judgeVote(RequestVote request) {
+    private Refusal checkVote(RequestVote request) {
         if (!server.repair.mayVoteFor(request.last())) {
             return Refusal.IN_REPAIR;
         }
@@ -241,12 +242,12 @@ final class Elections {
         if (server.leader() != 0) {
             return Refusal.LEADER_ALIVE;
         }
-        if (isStranger(request.from(), request.last())) {
+        if (isUnknownBootstrapCandidate(request.from(), request.last())) {
             return Refusal.REMOVED;
         }
         // Every majority includes a voter that has all committed entries. That voter must reject a candidate with an
         // older log, which as leader would overwrite them (Leader Completeness, §5.4.1).
-        return upToDate(request.last()) ? Refusal.NONE : Refusal.LOG_BEHIND;
+        return isLogUpToDate(request.last()) ? Refusal.NONE : Refusal.LOG_BEHIND;
     }
 
     /**
@@ -254,12 +255,12 @@ final class Elections {
      * other members. An unknown candidate that has entries is accepted, because this member may lack the entry that
      * added it (dissertation §4.1).
      */
-    private boolean isStranger(long candidate, EntryId last) {
+    private boolean isUnknownBootstrapCandidate(long candidate, EntryId last) {
         Configuration configuration = server.configuration();
         return last.index() == 0 && !configuration.voters().isEmpty() && !configuration.isVoter(candidate);
     }
 
-    private void refuse(RequestVote request, Refusal refusal) {
+    private void rejectVote(RequestVote request, Refusal refusal) {
         server.send(new RequestVoteReply(self, request.from(), server.term(), refusal, server.leader()));
     }
 
@@ -269,10 +270,10 @@ final class Elections {
             return;
         }
         // Ignore a vote from an earlier term: in this term, the voter may have chosen another candidate (§5.1, §5.2).
-        if (server.roles.current() instanceof Role.Candidate campaign
+        if (server.roles.currentRole() instanceof Role.Candidate campaign
                 && (!reply.granted() || reply.term() == server.term())) {
-            note(campaign, reply.from(), reply.refusal());
-            conclude(campaign, now);
+            recordVote(campaign, reply.from(), reply.refusal());
+            tallyVotes(campaign, now);
         }
     }
 
@@ -286,12 +287,12 @@ final class Elections {
         }
     }
 
-    private void conclude(Role.Campaign campaign, long now) {
+    private void tallyVotes(Role.Campaign campaign, long now) {
         Quorum.Outcome outcome =
-                Quorum.vote(server.configuration(), campaign.granted::contains, campaign.refused::contains);
+                Quorum.countVotes(server.configuration(), campaign.granted::contains, campaign.rejected::contains);
         if (outcome == Quorum.Outcome.LOST) {
             server.roles.becomeFollower(
-                    server.term(), 0, "a majority rejected the vote request: " + campaign.refused, now);
+                    server.term(), 0, "a majority rejected the vote request: " + campaign.rejected, now);
         } else if (outcome == Quorum.Outcome.WON && campaign instanceof Role.Candidate) {
             // If this member's own vote is not durable yet, onOwnVoteDurable completes the election later.
             if (campaign.granted.contains(self)) {

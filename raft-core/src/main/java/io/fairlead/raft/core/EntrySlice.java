@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An immutable list of consecutive log entries, which the log writer and several followers can share. */
 final class EntrySlice extends AbstractList<Entry> implements RandomAccess {
-    static final EntrySlice NONE = new EntrySlice(0, new @Nullable Entry[0]);
+    static final EntrySlice EMPTY = new EntrySlice(0, new @Nullable Entry[0]);
 
     private final long from;
     private final @Nullable Entry[] entries;
@@ -21,7 +21,7 @@ final class EntrySlice extends AbstractList<Entry> implements RandomAccess {
     }
 
     /** Returns whether this slice holds exactly the entries {@code first} to {@code last}, inclusive. */
-    boolean is(long first, long last) {
+    boolean hasRange(long first, long last) {
         return from == first && entries.length == last + 1 - first;
     }
 

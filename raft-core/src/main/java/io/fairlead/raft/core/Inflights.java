@@ -9,11 +9,11 @@ package io.fairlead.raft.core;
  */
 final class Inflights {
     /** The minimum window size. A smaller window would leave the follower idle while its response is in transit. */
-    static final int SMALLEST_WINDOW = 4;
+    static final int MIN_WINDOW = 4;
     /** A round trip that exceeds the minimum by this factor indicates queuing. */
-    private static final int QUEUED = 3;
+    private static final int QUEUING_FACTOR = 3;
     /** Each response raises the minimum round trip by 1/128, so that the estimate adapts if the link gets slower. */
-    private static final int FORGETTING = 128;
+    private static final int DECAY_DIVISOR = 128;
 
     private final long[] lastIndexes;
     private final int[] sizes;
@@ -24,15 +24,15 @@ final class Inflights {
     private long bytes;
     private int window;
     private boolean wasFull;
-    private long quickestNanos = Long.MAX_VALUE / QUEUED;
-    private long calmUntilIndex;
+    private long minRoundTripNanos = Long.MAX_VALUE / QUEUING_FACTOR;
+    private long noShrinkUntilIndex;
 
     Inflights(int maxMessages, long maxBytes) {
         this.lastIndexes = new long[maxMessages];
         this.sizes = new int[maxMessages];
         this.sentAtNanos = new long[maxMessages];
         this.maxBytes = maxBytes;
-        this.window = Math.min(2 * SMALLEST_WINDOW, maxMessages);
+        this.window = Math.min(2 * MIN_WINDOW, maxMessages);
     }
 
     /** Returns whether the message or byte limit is reached. The last message may exceed the byte limit. */
@@ -51,26 +51,27 @@ final class Inflights {
     }
 
     /** Removes the messages that are acknowledged up to {@code index}, and adapts the window size. */
-    void freeTo(long index, long now) {
-        long tookNanos = -1;
+    void releaseUpTo(long index, long now) {
+        long roundTripNanos = -1;
         while (count > 0 && lastIndexes[head] <= index) {
-            tookNanos = now - sentAtNanos[head];
+            roundTripNanos = now - sentAtNanos[head];
             bytes -= sizes[head];
             head = (head + 1) % lastIndexes.length;
             count--;
         }
-        if (tookNanos >= 0) {
-            adapt(tookNanos, index);
+        if (roundTripNanos >= 0) {
+            adaptWindowSize(roundTripNanos, index);
         }
     }
 
-    private void adapt(long tookNanos, long index) {
-        quickestNanos = Math.min(quickestNanos + quickestNanos / FORGETTING, Math.max(1, tookNanos));
-        if (tookNanos > QUEUED * quickestNanos) {
+    private void adaptWindowSize(long roundTripNanos, long index) {
+        minRoundTripNanos =
+                Math.min(minRoundTripNanos + minRoundTripNanos / DECAY_DIVISOR, Math.max(1, roundTripNanos));
+        if (roundTripNanos > QUEUING_FACTOR * minRoundTripNanos) {
             // Shrink only once for all messages in flight, because they have waited in the same queue.
-            if (index > calmUntilIndex) {
-                window = Math.max(Math.min(SMALLEST_WINDOW, lastIndexes.length), window / 2);
-                calmUntilIndex = count == 0 ? index : lastIndexes[(head + count - 1) % lastIndexes.length];
+            if (index > noShrinkUntilIndex) {
+                window = Math.max(Math.min(MIN_WINDOW, lastIndexes.length), window / 2);
+                noShrinkUntilIndex = count == 0 ? index : lastIndexes[(head + count - 1) % lastIndexes.length];
             }
         } else if (wasFull && window < lastIndexes.length) {
             window++;
@@ -83,7 +84,7 @@ final class Inflights {
         count = 0;
         bytes = 0;
         wasFull = false;
-        calmUntilIndex = 0;
+        noShrinkUntilIndex = 0;
     }
 
     int count() {
@@ -95,7 +96,7 @@ final class Inflights {
     }
 
     /** Returns the current limit on the number of messages in flight. */
-    int window() {
+    int windowSize() {
         return window;
     }
 }

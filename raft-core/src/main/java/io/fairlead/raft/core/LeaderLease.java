@@ -12,11 +12,11 @@ import io.fairlead.raft.message.Configuration;
  */
 final class LeaderLease {
     /** The lease duration, as a percentage of the election timeout. The remainder allows for clock drift. */
-    private static final int PERCENT = 85;
+    private static final int LEASE_PERCENT = 85;
 
     private final RaftServer server;
     private final Leadership leadership;
-    private boolean givenUp;
+    private boolean disabled;
     private long lastNow = Progress.NEVER;
 
     LeaderLease(RaftServer server, Leadership leadership) {
@@ -28,18 +28,18 @@ final class LeaderLease {
      * Disables the lease for the rest of the term. A leadership transfer needs this even if it is canceled, because its
      * TimeoutNow message may still arrive and start an election that ignores leases.
      */
-    void giveUp() {
-        givenUp = true;
+    void disable() {
+        disabled = true;
     }
 
-    boolean isGivenUp() {
-        return givenUp;
+    boolean isDisabled() {
+        return disabled;
     }
 
     /** Returns whether the lease is valid. Disables the lease if the clock has gone backward. */
-    boolean isValid(long now) {
+    boolean validateLease(long now) {
         if (now < lastNow) {
-            giveUp();
+            disable();
         }
         lastNow = now;
         return remainingNanos(now) > 0;
@@ -48,17 +48,19 @@ final class LeaderLease {
     /** Returns the remaining time of the lease, or a value of 0 or less if there is no valid lease. */
     long remainingNanos(long now) {
         Configuration configuration = server.configuration();
-        if (givenUp || !configuration.leaderLease() || !leadership.isReady()) {
+        if (disabled || !configuration.leaderLease() || !leadership.hasCommittedInTerm()) {
             return 0;
         }
-        long promisedFrom = server.configurations.leasesSince();
-        long acknowledged = Quorum.reached(configuration, id -> {
+        long leasesEnabledIndex = server.configurations.leasesEnabledSinceIndex();
+        long leaseStartNanos = Quorum.majorityValue(configuration, id -> {
             if (id == server.settings.memberId()) {
                 return now;
             }
             Progress progress = leadership.progressOf(id);
-            return progress == null || progress.matchIndex() < promisedFrom ? Progress.NEVER : progress.ackedSendNanos;
+            return progress == null || progress.matchIndex() < leasesEnabledIndex
+                    ? Progress.NEVER
+                    : progress.ackedSendNanos;
         });
-        return acknowledged - now + server.settings.electionTimeoutNanos() / 100 * PERCENT;
+        return leaseStartNanos - now + server.settings.electionTimeoutNanos() / 100 * LEASE_PERCENT;
     }
 }

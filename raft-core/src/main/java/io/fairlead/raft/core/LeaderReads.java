@@ -15,10 +15,10 @@ final class LeaderReads {
      * The rate of read rounds, per heartbeat interval, from which only a quorum is contacted. At lower rates, the early
      * heartbeats would cost more than is saved.
      */
-    private static final int BUSY_ROUNDS_A_BEAT = 50;
+    private static final int BUSY_ROUNDS_PER_HEARTBEAT = 50;
 
     /** If a contacted peer does not respond, a read is delayed by at most the heartbeat interval divided by this. */
-    private static final int SPARED_FOR_PART_OF_BEAT = 10;
+    private static final int EARLY_HEARTBEAT_DIVISOR = 10;
 
     private final RaftServer server;
     private final Leadership leadership;
@@ -40,7 +40,7 @@ final class LeaderReads {
 
     /** Returns the number of the newest read round. Responses to messages that are sent from now on confirm it. */
     long currentRound() {
-        return rounds.current();
+        return rounds.currentRound();
     }
 
     /** Returns whether no reads are pending. */
@@ -49,14 +49,14 @@ final class LeaderReads {
     }
 
     /** Returns the read round that is waiting for responses, or 0 if there is none. */
-    long awaitedRound() {
-        return rounds.isWaitingForAnswers() ? rounds.current() : 0;
+    long pendingReadRound() {
+        return rounds.hasRoundInFlight() ? rounds.currentRound() : 0;
     }
 
     /** Serves a read from the lease, or queues it for the next round. For a local read, {@code peer} is this member. */
     void read(long peer, long id, long now) {
-        if (lease.isValid(now)) {
-            answer(peer, id, server.log.commitIndex());
+        if (lease.validateLease(now)) {
+            completeRead(peer, id, server.log.commitIndex());
         } else {
             rounds.add(peer, id, server.log.commitIndex());
         }
@@ -66,59 +66,60 @@ final class LeaderReads {
      * Starts a ReadIndex round if reads are queued and no round is in flight. The leader must first commit an entry of
      * its own term. Until then its commit index may lag, and a read could miss a completed write (§8).
      */
-    void beginRound(long now) {
-        if (!leadership.isReady() || !rounds.begin(server.log.commitIndex())) {
+    void startReadRound(long now) {
+        if (!leadership.hasCommittedInTerm() || !rounds.startRound(server.log.commitIndex())) {
             return;
         }
         long interval = server.settings.heartbeatIntervalNanos();
-        boolean isBusy = confirmedNanos != Progress.NEVER && now - confirmedNanos <= interval / BUSY_ROUNDS_A_BEAT;
+        boolean isBusy =
+                confirmedNanos != Progress.NEVER && now - confirmedNanos <= interval / BUSY_ROUNDS_PER_HEARTBEAT;
         for (Progress progress : leadership.peers()) {
-            if (!isBusy || progress.confirmedFirst) {
-                leadership.heartbeat(progress, now);
+            if (!isBusy || progress.inLastReadQuorum) {
+                leadership.sendHeartbeat(progress, now);
             } else {
-                leadership.speakAt(now + interval / SPARED_FOR_PART_OF_BEAT);
+                leadership.scheduleHeartbeat(now + interval / EARLY_HEARTBEAT_DIVISOR);
             }
         }
-        release(now);
+        completeConfirmedReads(now);
     }
 
     /** Completes the reads of the current round if a quorum has confirmed it. */
-    void release(long now) {
-        List<ReadRounds.Read> confirmed = rounds.takeConfirmed(server.configuration(), this::ackedRoundOf);
+    void completeConfirmedReads(long now) {
+        List<ReadRounds.Read> confirmed = rounds.takeConfirmedReads(server.configuration(), this::ackedRoundOf);
         if (confirmed.isEmpty()) {
             return;
         }
         confirmedNanos = now;
         for (Progress progress : leadership.peers()) {
-            progress.confirmedFirst = progress.ackedRound >= rounds.current();
+            progress.inLastReadQuorum = progress.ackedRound >= rounds.currentRound();
         }
         for (ReadRounds.Read read : confirmed) {
-            answer(read.peer(), read.id(), read.index());
+            completeRead(read.peer(), read.id(), read.index());
         }
     }
 
     private long ackedRoundOf(long id) {
         if (id == self) {
-            return rounds.current();
+            return rounds.currentRound();
         }
         Progress progress = leadership.progressOf(id);
         return progress == null ? 0 : progress.ackedRound;
     }
 
-    private void answer(long peer, long id, long index) {
+    private void completeRead(long peer, long id, long index) {
         if (peer == self) {
-            server.outbox.readReady(id, index);
+            server.outbox.onReadReady(id, index);
         } else {
-            leadership.awaitsCommit(peer, index);
+            leadership.recordCommitWaiter(peer, index);
             server.send(new ReadIndexReply(self, peer, id, Refusal.NONE, index));
         }
     }
 
     /** Rejects all pending reads when leadership ends, because a former leader could return stale data. */
-    void refuseAll() {
-        for (ReadRounds.Read read : rounds.takeAll()) {
+    void rejectPendingReads() {
+        for (ReadRounds.Read read : rounds.takeAllReads()) {
             if (read.peer() == self) {
-                server.outbox.readRefused(read.id(), Refusal.NOT_LEADER);
+                server.outbox.onReadRejected(read.id(), Refusal.NOT_LEADER);
             } else {
                 server.send(new ReadIndexReply(self, read.peer(), read.id(), Refusal.NOT_LEADER, 0));
             }

@@ -24,10 +24,10 @@ final class Leadership {
      * follower's longest timeout, so that a pause of the whole machine does not depose a leader that no follower would
      * replace.
      */
-    private static final int QUORUM_SILENCE_TIMEOUTS = 2;
+    private static final int CHECK_QUORUM_TIMEOUTS = 2;
 
     /** The number of election timeouts for which the leader keeps trying to notify a removed member. */
-    private static final int FAREWELL_TIMEOUTS = 4;
+    private static final int REMOVAL_GRACE_TIMEOUTS = 4;
 
     private final RaftServer server;
     private final ReplicatedLog log;
@@ -35,19 +35,19 @@ final class Leadership {
     private final List<Progress> peers = new ArrayList<>();
     private final LeaderReads reads;
     private final SnapshotOffers snapshots;
-    private final Replication replication;
-    private final CommitNotices notices;
-    private final QuietLeading quiet;
+    private final LogReplicator replication;
+    private final CommitNotifier commitNotifier;
+    private final LeaderQuiescence quiescence;
     private final LeadershipTransfer transfer;
     private final MembershipChange membership;
     private final QuorumLatency latency;
     private final long termStartIndex;
-    private final long preferredFrom;
+    private final long priorityTransferAfterNanos;
 
     private long heartbeatDeadline;
     private long uncommittedBytes;
-    private boolean quorumIsSilent;
-    private long confirmedFrom = Progress.NEVER;
+    private boolean quorumUnresponsive;
+    private long pauseEndNanos = Progress.NEVER;
 
     Leadership(RaftServer server, long now) {
         this.server = server;
@@ -55,18 +55,18 @@ final class Leadership {
         this.settings = server.settings;
         this.reads = new LeaderReads(server, this);
         this.snapshots = new SnapshotOffers(server, this);
-        this.replication = new Replication(server, this);
-        this.notices = new CommitNotices(server);
-        this.quiet = new QuietLeading(server, this, now);
+        this.replication = new LogReplicator(server, this);
+        this.commitNotifier = new CommitNotifier(server);
+        this.quiescence = new LeaderQuiescence(server, this, now);
         this.transfer = new LeadershipTransfer(server, this);
         this.membership = new MembershipChange(server, this);
         this.latency = new QuorumLatency(settings.electionTimeoutNanos(), server.timer.nanosSinceVote(now), now);
-        configurationChanged(now);
+        onConfigurationChanged(now);
         heartbeatDeadline = now;
-        preferredFrom = now + 2 * settings.electionTimeoutNanos();
+        priorityTransferAfterNanos = now + 2 * settings.electionTimeoutNanos();
         termStartIndex = log.lastIndex() + 1;
         if (termStartIndex == 1) {
-            found(now);
+            appendInitialConfiguration(now);
         } else {
             // Only an entry of this term can commit those of earlier terms (§5.4.2). Without the no-op, they and all
             // reads would have to wait for the next write (§8).
@@ -78,25 +78,25 @@ final class Leadership {
      * Appends the configuration as the first log entry, so that all members use it regardless of their startup
      * settings.
      */
-    private void found(long now) {
+    private void appendInitialConfiguration(long now) {
         Entry entry = Entry.proposal(
                 EntryKind.CONFIGURATION,
                 0,
                 0,
                 ByteBuffer.wrap(server.configuration().encode()));
-        server.changes.append(entry.stamp(server.term(), 1), now);
+        server.logEditor.append(entry.stamp(server.term(), 1), now);
     }
 
     /**
      * Updates the tracked peers after a configuration change. A removed peer is kept until it has been notified. A peer
      * that is added again starts with new progress, because its disk may have been replaced.
      */
-    void configurationChanged(long now) {
+    void onConfigurationChanged(long now) {
         Configuration configuration = server.configuration();
-        peers.removeIf(progress -> progress.isLeaving() && configuration.contains(progress.peer));
+        peers.removeIf(progress -> progress.isBeingRemoved() && configuration.contains(progress.peer));
         for (Progress progress : peers) {
-            if (!configuration.contains(progress.peer) && !progress.isLeaving()) {
-                progress.leavesAt = log.lastIndex();
+            if (!configuration.contains(progress.peer) && !progress.isBeingRemoved()) {
+                progress.removalIndex = log.lastIndex();
             }
         }
         for (Member member : configuration.members()) {
@@ -130,11 +130,11 @@ final class Leadership {
 
     /** Returns the time of the next heartbeat, transfer timeout or commit notification. */
     long nextDeadline() {
-        return Math.min(heartbeatDeadline, Math.min(transfer.deadline(), notices.deadline()));
+        return Math.min(heartbeatDeadline, Math.min(transfer.deadline(), commitNotifier.deadline()));
     }
 
     /** Records that a request on {@code peer} is waiting for {@code index} to be committed. */
-    void awaitsCommit(long peer, long index) {
+    void recordCommitWaiter(long peer, long index) {
         Progress progress = progressOf(peer);
         if (progress != null) {
             progress.commitAwaited = Math.max(progress.commitAwaited, index);
@@ -146,19 +146,19 @@ final class Leadership {
     }
 
     /** Returns whether an entry of this term is committed. Only then is the commit index known to be current (§8). */
-    boolean isReady() {
+    boolean hasCommittedInTerm() {
         return log.commitIndex() >= termStartIndex;
     }
 
     /** Sends heartbeats immediately, and rejects proposals until a quorum has responded. Used after a process pause. */
-    void confirmFrom(long now) {
-        quiet.wake(now);
-        confirmedFrom = now;
-        speakAt(now);
+    void requireQuorumConfirmation(long now) {
+        quiescence.unquiesce(now);
+        pauseEndNanos = now;
+        scheduleHeartbeat(now);
     }
 
     /** Schedules the next heartbeat for no later than {@code time}. */
-    void speakAt(long time) {
+    void scheduleHeartbeat(long time) {
         heartbeatDeadline = Math.min(heartbeatDeadline, time);
     }
 
@@ -167,7 +167,7 @@ final class Leadership {
         if (transfer.isPending()) {
             return Refusal.TRANSFER_IN_PROGRESS;
         }
-        if (quorumIsSilent || !isConfirmed()) {
+        if (quorumUnresponsive || !checkConfirmedAfterPause()) {
             return Refusal.NO_QUORUM;
         }
         int payload = proposal.payloadLength();
@@ -181,11 +181,11 @@ final class Leadership {
     /**
      * Returns whether a quorum has responded since the last process pause, and if so clears the record of the pause.
      */
-    boolean isConfirmed() {
-        if (confirmedFrom != Progress.NEVER && lastQuorumContact() >= confirmedFrom) {
-            confirmedFrom = Progress.NEVER;
+    boolean checkConfirmedAfterPause() {
+        if (pauseEndNanos != Progress.NEVER && lastQuorumContact() >= pauseEndNanos) {
+            pauseEndNanos = Progress.NEVER;
         }
-        return confirmedFrom == Progress.NEVER;
+        return pauseEndNanos == Progress.NEVER;
     }
 
     private void append(Entry entry) {
@@ -199,30 +199,30 @@ final class Leadership {
      */
     void onHeartbeatTimeout(long now) {
         boolean late = now - heartbeatDeadline > settings.electionTimeoutNanos() / 2;
-        heartbeatDeadline = nextBeat(now);
+        heartbeatDeadline = nextHeartbeatNanos(now);
         long overdue = quorumOverdueNanos(now);
-        quorumIsSilent = overdue > settings.electionTimeoutNanos();
-        if (!late && overdue > QUORUM_SILENCE_TIMEOUTS * settings.electionTimeoutNanos()) {
+        quorumUnresponsive = overdue > settings.electionTimeoutNanos();
+        if (!late && overdue > CHECK_QUORUM_TIMEOUTS * settings.electionTimeoutNanos()) {
             server.roles.stepDown("no response from a quorum within the maximum election timeout", now);
             return;
         }
-        peers.removeIf(progress -> isGone(progress, now));
-        if (!quiet.mustSpeak(now)) {
+        peers.removeIf(progress -> checkRemovalFinished(progress, now));
+        if (!quiescence.checkHeartbeatNeeded(now)) {
             heartbeatDeadline = Long.MAX_VALUE;
             return;
         }
         for (Progress progress : peers) {
-            snapshots.expire(progress, now);
-            heartbeat(progress, now);
+            snapshots.expireStalledTransfer(progress, now);
+            sendHeartbeat(progress, now);
         }
-        membership.advance(now);
-        if (isReady() && now >= preferredFrom) {
-            server.preferred.handOver(this, now);
+        membership.promoteIfCaughtUp(now);
+        if (hasCommittedInTerm() && now >= priorityTransferAfterNanos) {
+            server.priorityPolicy.transferToPreferredLeader(this, now);
         }
     }
 
     /** Returns the next multiple of the heartbeat interval, so that the heartbeats of all groups can be batched. */
-    private long nextBeat(long now) {
+    private long nextHeartbeatNanos(long now) {
         return now - Math.floorMod(now, settings.heartbeatIntervalNanos()) + settings.heartbeatIntervalNanos();
     }
 
@@ -230,16 +230,16 @@ final class Leadership {
      * Returns whether a removed peer can be dropped: it was sent the commit of its removal, or its grace period is
      * over. The first call after that commit starts the grace period.
      */
-    private boolean isGone(Progress progress, long now) {
-        if (!progress.isLeaving() || progress.leavesAt > log.commitIndex()) {
+    private boolean checkRemovalFinished(Progress progress, long now) {
+        if (!progress.isBeingRemoved() || progress.removalIndex > log.commitIndex()) {
             return false;
         }
-        progress.leavesUntil =
-                Math.min(progress.leavesUntil, now + FAREWELL_TIMEOUTS * settings.electionTimeoutNanos());
-        return progress.commitSent >= progress.leavesAt || now >= progress.leavesUntil;
+        progress.removalDeadline =
+                Math.min(progress.removalDeadline, now + REMOVAL_GRACE_TIMEOUTS * settings.electionTimeoutNanos());
+        return progress.commitSent >= progress.removalIndex || now >= progress.removalDeadline;
     }
 
-    void heartbeat(Progress progress, long now) {
+    void sendHeartbeat(Progress progress, long now) {
         // A heartbeat has no consistency check. A commit index above matchIndex could make the follower commit entries
         // that are left over from a deposed leader (§5.3).
         long commit = Math.min(progress.matchIndex(), log.commitIndex());
@@ -249,13 +249,13 @@ final class Leadership {
                 progress.peer,
                 server.term(),
                 commit,
-                reads.awaitedRound(),
-                stamp(now),
-                quiet.quietLife()));
+                reads.pendingReadRound(),
+                nonZeroTimestamp(now),
+                quiescence.quiescedProcessRun()));
     }
 
     /** Returns a send time that is never 0, because 0 in a message means that no response is wanted. */
-    static long stamp(long now) {
+    static long nonZeroTimestamp(long now) {
         return now == 0 ? 1 : now;
     }
 
@@ -264,21 +264,21 @@ final class Leadership {
      * Peers that may have lost a vote are excluded, because they cannot help to commit.
      */
     long lastQuorumContact() {
-        return reachedByQuorum(progress -> progress.countingContactNanos);
+        return timeReachedByQuorum(progress -> progress.quorumContactNanos);
     }
 
     /** Returns the time since responses from a quorum last arrived, in nanoseconds. */
-    long quorumSilence(long now) {
-        return now - Math.min(now, reachedByQuorum(progress -> progress.countingArrivalNanos));
+    long nanosSinceQuorumResponse(long now) {
+        return now - Math.min(now, timeReachedByQuorum(progress -> progress.quorumArrivalNanos));
     }
 
     /** Returns the time without responses from a quorum, minus an allowance for recent network latency. */
     long quorumOverdueNanos(long now) {
-        return quorumSilence(now) - latency.extensionNanos();
+        return nanosSinceQuorumResponse(now) - latency.extensionNanos();
     }
 
-    private long reachedByQuorum(ToLongFunction<Progress> time) {
-        return Quorum.reached(server.configuration(), id -> {
+    private long timeReachedByQuorum(ToLongFunction<Progress> time) {
+        return Quorum.majorityValue(server.configuration(), id -> {
             Progress progress = progressOf(id);
             return id == settings.memberId()
                     ? Long.MAX_VALUE / 4
@@ -298,26 +298,26 @@ final class Leadership {
         return membership;
     }
 
-    QuietLeading quiet() {
-        return quiet;
+    LeaderQuiescence quiescence() {
+        return quiescence;
     }
 
     SnapshotOffers snapshots() {
         return snapshots;
     }
 
-    Replication replication() {
+    LogReplicator replication() {
         return replication;
     }
 
-    boolean hasContact(long peer, long now) {
+    boolean hasRecentContact(long peer, long now) {
         Progress progress = progressOf(peer);
         return progress != null && now - progress.contactNanos <= settings.electionTimeoutNanos();
     }
 
-    boolean isWhole(long peer) {
+    boolean hasIntactData(long peer) {
         Progress progress = progressOf(peer);
-        return progress != null && progress.isWhole();
+        return progress != null && progress.hasIntactData();
     }
 
     void onAppendEntriesReply(AppendEntriesReply reply, long now) {
@@ -325,29 +325,29 @@ final class Leadership {
         if (progress == null || reply.index() > log.lastIndex()) {
             return;
         }
-        if (quiet.isSilent()) {
-            quiet.wake(now); // The follower received a delayed message, and may expect heartbeats again.
+        if (quiescence.isQuiesced()) {
+            quiescence.unquiesce(now); // The follower received a delayed message, and may expect heartbeats again.
         }
-        progress.heard(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
+        progress.recordResponse(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
         if (!reply.success()) {
-            if (!progress.isWhole() && reply.index() <= progress.matchIndex()) {
-                progress.lost(reply.index());
+            if (!progress.hasIntactData() && reply.index() <= progress.matchIndex()) {
+                progress.onEntriesLost(reply.index());
             }
-            progress.refused(reply.index(), log.probeAfter(reply.hint()));
+            progress.onAppendRejected(reply.index(), log.probeIndexForHint(reply.hint()));
         } else {
-            boolean news = progress.matched(reply.index(), now);
-            boolean reconnected = progress.state() != Progress.State.SNAPSHOT
-                    || progress.matchIndex() >= log.beforeFirst().index();
-            if (progress.state() != Progress.State.REPLICATE && reconnected) {
+            boolean advanced = progress.updateMatchIndex(reply.index(), now);
+            boolean canResumeFromLog = progress.state() != Progress.State.SNAPSHOT
+                    || progress.matchIndex() >= log.entryBeforeFirst().index();
+            if (progress.state() != Progress.State.REPLICATE && canResumeFromLog) {
                 progress.becomeReplicate();
             }
-            if (news) {
+            if (advanced) {
                 advanceCommit(now);
-                membership.advance(now);
+                membership.promoteIfCaughtUp(now);
             }
         }
-        reads.release(now);
-        transfer.onProgress();
+        reads.completeConfirmedReads(now);
+        transfer.sendTimeoutNowIfCaughtUp();
     }
 
     void onHeartbeatReply(HeartbeatReply reply, long now) {
@@ -355,21 +355,21 @@ final class Leadership {
         if (progress == null) {
             return;
         }
-        progress.heard(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
+        progress.recordResponse(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
         if (reply.sentAtNanos() != 0 && reply.sentAtNanos() == lastQuorumContact()) {
-            latency.record(now - reply.sentAtNanos(), now);
+            latency.recordRoundTrip(now - reply.sentAtNanos(), now);
         }
-        quiet.onReply(progress, reply, now);
+        quiescence.onReply(progress, reply, now);
         progress.probeSent = false;
         boolean tailMayBeLost = progress.state() == Progress.State.REPLICATE
                 && progress.matchIndex() < log.lastIndex()
                 && (progress.nextIndex() > log.lastIndex() || progress.inflights.isFull());
         if (tailMayBeLost && log.termAt(progress.nextIndex() - 1) == TermIndex.UNKNOWN) {
-            snapshots.offer(progress, now);
+            snapshots.offerSnapshot(progress, now);
         } else if (tailMayBeLost) {
-            replication.probe(progress, now);
+            replication.sendProbe(progress, now);
         }
-        reads.release(now);
+        reads.completeConfirmedReads(now);
     }
 
     void onUnreachable(long peer) {
@@ -388,7 +388,7 @@ final class Leadership {
      * no such candidate can win, and all preceding entries are committed with it.
      */
     void advanceCommit(long now) {
-        long index = Quorum.reached(server.configuration(), this::matchIndexOf);
+        long index = Quorum.majorityValue(server.configuration(), this::matchIndexOf);
         if (index > log.commitIndex() && log.termAt(index) == server.term()) {
             commitTo(index, now);
         }
@@ -399,7 +399,7 @@ final class Leadership {
         Invariant.checkOrder("first index of the term", termStartIndex, "new commit index", index);
         releaseUncommittedBytes(index);
         log.commitTo(index);
-        server.changes.onCommitted();
+        server.logEditor.onCommitted();
         membership.onCommitted(now);
     }
 
@@ -408,15 +408,15 @@ final class Leadership {
      * because configurations and entries of earlier terms were never added to it.
      */
     private void releaseUncommittedBytes(long index) {
-        long first = Math.max(log.commitIndex() + 1, log.tail().first());
-        long payloads = log.tail().bytes(first, index) - Entry.HEADER_BYTES * Math.max(0, index + 1 - first);
+        long first = Math.max(log.commitIndex() + 1, log.tail().firstIndex());
+        long payloads = log.tail().bytesInRange(first, index) - Entry.HEADER_BYTES * Math.max(0, index + 1 - first);
         uncommittedBytes = Math.max(0, uncommittedBytes - payloads);
     }
 
     /** Returns whether the leader's own pending sync is all that keeps a quorum from having more entries. */
-    boolean lacksOnlyOwnDisk() {
+    boolean isCommitWaitingForLocalSync() {
         return log.durableIndex() < log.lastIndex()
-                && Quorum.reached(
+                && Quorum.majorityValue(
                                 server.configuration(),
                                 id -> id == settings.memberId() ? log.lastIndex() : matchIndexOf(id))
                         > log.commitIndex();
@@ -439,17 +439,17 @@ final class Leadership {
      * Sends pending entries, read confirmations and commit notifications. Called at the end of every step of a leader.
      */
     void replicate(long now) {
-        quiet.check(now);
-        reads.beginRound(now);
+        quiescence.unquiesceIfActive(now);
+        reads.startReadRound(now);
         for (Progress progress : peers) {
-            replication.send(progress, now);
+            replication.replicateTo(progress, now);
         }
-        notices.send(peers, now);
+        commitNotifier.sendCommitIndex(peers, now);
     }
 
     /** Ends the pending reads, leadership transfer and membership change when this member stops being the leader. */
-    void end() {
-        reads.refuseAll();
+    void onStepDown() {
+        reads.rejectPendingReads();
         transfer.onLeadershipEnded();
         membership.onLeadershipEnded();
     }
@@ -458,11 +458,13 @@ final class Leadership {
      * Returns the highest index, up to {@code limit}, that the peers no longer need. Peers that are unresponsive or
      * very far behind are ignored.
      */
-    long neededByPeers(long limit, long now) {
+    long minActivePeerIndex(long limit, long now) {
         long needed = limit;
         for (Progress progress : peers) {
             long match = Math.max(progress.matchIndex(), progress.pendingSnapshot());
-            if (hasContact(progress.peer, now) && match < needed && limit - match <= RaftServer.MAX_RETAINED_FOR_PEER) {
+            if (hasRecentContact(progress.peer, now)
+                    && match < needed
+                    && limit - match <= RaftServer.MAX_RETAINED_FOR_PEER) {
                 needed = match;
             }
         }

@@ -12,38 +12,38 @@ import org.jspecify.annotations.Nullable;
 final class LogTail {
     private static final int INITIAL_CAPACITY = 256;
     /** Entries that no peer is known to need may use 1/32 of the cache, in case a slightly lagging peer needs them. */
-    private static final int RECENT_PART = 32;
+    private static final int RECENT_DIVISOR = 32;
 
     private final long cacheBytes;
     private final long recentBytes;
 
     private @Nullable Entry[] ring = new @Nullable Entry[INITIAL_CAPACITY];
-    /** The cumulative byte offset at which each entry ends. The first cached entry begins at {@link #start}. */
-    private long[] ends = new long[INITIAL_CAPACITY];
+    /** The cumulative byte offset at which each entry ends. The first cached entry begins at {@link #startOffset}. */
+    private long[] endOffsets = new long[INITIAL_CAPACITY];
 
-    private long start;
+    private long startOffset;
     private long first;
     private long last;
     /**
      * The last slice returned. It is reused, because the log writer and the followers usually need the same entries.
      */
-    private EntrySlice newest = EntrySlice.NONE;
+    private EntrySlice lastSlice = EntrySlice.EMPTY;
 
     /** Creates an empty cache for a log that ends at index {@code last}. */
     LogTail(long last, long cacheBytes) {
         this.last = last;
         this.first = last + 1;
         this.cacheBytes = cacheBytes;
-        this.recentBytes = cacheBytes / RECENT_PART;
+        this.recentBytes = cacheBytes / RECENT_DIVISOR;
     }
 
     /** Returns the index of the first entry that is in memory. */
-    long first() {
+    long firstIndex() {
         return first;
     }
 
     /** Returns the index of the last entry of the log. */
-    long last() {
+    long lastIndex() {
         return last;
     }
 
@@ -52,16 +52,16 @@ final class LogTail {
             resize(ring.length * 2);
         }
         last++;
-        ring[slot(last)] = entry;
-        ends[slot(last)] = startOf(last) + entry.encodedLength();
+        ring[ringSlotOf(last)] = entry;
+        endOffsets[ringSlotOf(last)] = startOffsetOf(last) + entry.encodedLength();
     }
 
     /** Removes the entries from {@code index} on. The index may precede the first cached entry. */
     void truncateFrom(long index) {
         for (long i = Math.max(index, first); i <= last; i++) {
-            ring[slot(i)] = null;
+            ring[ringSlotOf(i)] = null;
         }
-        newest = EntrySlice.NONE;
+        lastSlice = EntrySlice.EMPTY;
         last = index - 1;
         first = Math.min(first, index);
     }
@@ -69,7 +69,7 @@ final class LogTail {
     /** Empties the cache, so that the next entry is {@code index + 1}. */
     void reset(long index) {
         Arrays.fill(ring, null);
-        newest = EntrySlice.NONE;
+        lastSlice = EntrySlice.EMPTY;
         last = index;
         first = index + 1;
     }
@@ -77,9 +77,9 @@ final class LogTail {
     /** Returns an immutable list of the entries from {@code from} on that fit in {@code maxBytes}, but at least one. */
     List<Entry> entries(long from, int maxBytes) {
         long to = last;
-        if (bytes(from, to) > maxBytes) {
+        if (bytesInRange(from, to) > maxBytes) {
             to = from;
-            while (to < last && bytes(from, to + 1) <= maxBytes) {
+            while (to < last && bytesInRange(from, to + 1) <= maxBytes) {
                 to++;
             }
         }
@@ -88,23 +88,23 @@ final class LogTail {
 
     /** Returns an immutable list of the entries {@code from} to {@code to}, inclusive. */
     List<Entry> slice(long from, long to) {
-        if (!newest.is(from, to)) {
+        if (!lastSlice.hasRange(from, to)) {
             @Nullable Entry[] entries = new @Nullable Entry[(int) (to + 1 - from)];
-            int untilWrap = Math.min(entries.length, ring.length - slot(from));
-            System.arraycopy(ring, slot(from), entries, 0, untilWrap);
+            int untilWrap = Math.min(entries.length, ring.length - ringSlotOf(from));
+            System.arraycopy(ring, ringSlotOf(from), entries, 0, untilWrap);
             System.arraycopy(ring, 0, entries, untilWrap, entries.length - untilWrap);
-            newest = new EntrySlice(from, entries);
+            lastSlice = new EntrySlice(from, entries);
         }
-        return newest;
+        return lastSlice;
     }
 
     /** Returns the encoded size of the entries {@code from} to {@code to}, inclusive, or 0 for an empty range. */
-    long bytes(long from, long to) {
-        return to < from ? 0 : ends[slot(to)] - startOf(from);
+    long bytesInRange(long from, long to) {
+        return to < from ? 0 : endOffsets[ringSlotOf(to)] - startOffsetOf(from);
     }
 
-    private long startOf(long index) {
-        return index <= first ? start : ends[slot(index - 1)];
+    private long startOffsetOf(long index) {
+        return index <= first ? startOffset : endOffsets[ringSlotOf(index - 1)];
     }
 
     /** Evicts the entries before {@code index}. */
@@ -115,19 +115,20 @@ final class LogTail {
     }
 
     /** Returns whether the cache is large enough that {@link #evict} may remove entries. */
-    boolean isCrowded() {
-        return bytes(first, last) > recentBytes;
+    boolean isAboveEvictionThreshold() {
+        return bytesInRange(first, last) > recentBytes;
     }
 
     /**
      * Evicts the oldest entries. Entries that a peer needs may fill the cache, but others only a small part of it,
      * because a copying garbage collector spends time on every retained entry.
      *
-     * @param done the last index that may be evicted
+     * @param lastEvictableIndex the last index that may be evicted
      * @param neededFrom the first index that a peer still needs
      */
-    void evict(long done, long neededFrom) {
-        while (first <= done && bytes(first, last) > (first < neededFrom ? recentBytes : cacheBytes)) {
+    void evict(long lastEvictableIndex, long neededFrom) {
+        while (first <= lastEvictableIndex
+                && bytesInRange(first, last) > (first < neededFrom ? recentBytes : cacheBytes)) {
             dropFirst();
         }
         if (ring.length > INITIAL_CAPACITY && last + 1 - first < ring.length / 8) {
@@ -136,8 +137,8 @@ final class LogTail {
     }
 
     private void dropFirst() {
-        start = ends[slot(first)];
-        ring[slot(first)] = null;
+        startOffset = endOffsets[ringSlotOf(first)];
+        ring[ringSlotOf(first)] = null;
         first++;
     }
 
@@ -151,14 +152,14 @@ final class LogTail {
         long[] resizedEnds = new long[resized.length];
         for (long i = first; i <= last; i++) {
             int slot = (int) (i & (resized.length - 1));
-            resized[slot] = ring[slot(i)];
-            resizedEnds[slot] = ends[slot(i)];
+            resized[slot] = ring[ringSlotOf(i)];
+            resizedEnds[slot] = endOffsets[ringSlotOf(i)];
         }
         ring = resized;
-        ends = resizedEnds;
+        endOffsets = resizedEnds;
     }
 
-    private int slot(long index) {
+    private int ringSlotOf(long index) {
         return (int) (index & (ring.length - 1));
     }
 }

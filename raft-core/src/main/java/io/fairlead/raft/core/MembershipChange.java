@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryKind;
@@ -22,22 +22,22 @@ final class MembershipChange {
     /**
      * The number of minimum election timeouts after which an unresponsive new member causes the change to be aborted.
      */
-    private static final int NEWCOMER_PATIENCE = 10;
+    private static final int CATCH_UP_TIMEOUTS = 10;
 
     private final RaftServer server;
     private final Leadership leadership;
-    private @Nullable Pending pending;
+    private @Nullable PendingChange pending;
 
     /** A requested membership change that has not finished. */
-    private static final class Pending {
+    private static final class PendingChange {
         final long id;
         final Configuration before;
         final Configuration target;
-        final List<CatchUp> newcomers = new ArrayList<>();
+        final List<CatchUpTracker> newVoters = new ArrayList<>();
         /** Whether the configuration that changes the voters has been appended to the log. */
-        boolean decided;
+        boolean votersChanged;
 
-        Pending(long id, Configuration before, Configuration target) {
+        PendingChange(long id, Configuration before, Configuration target) {
             this.id = id;
             this.before = before;
             this.target = target;
@@ -60,52 +60,53 @@ final class MembershipChange {
      * </ul>
      */
     void start(long changeId, Configuration target, long expectedVersion, long now) {
-        ConfigurationAt current = server.configurations.inForce();
+        ConfigurationAt current = server.configurations.active();
         if (expectedVersion >= 0 && expectedVersion != current.id().index()) {
-            refuse(
+            rejectChange(
                     changeId,
                     Refusal.SUPERSEDED,
                     "the configuration is version " + current.id().index() + ", not " + expectedVersion
                             + "; read the current configuration and retry");
         } else if (target.voters().isEmpty()) {
-            refuse(changeId, Refusal.NO_QUORUM, "a group needs at least one voter");
-        } else if (nobodyMayLead(target)) {
-            refuse(changeId, Refusal.NO_QUORUM, "all voters have priority 0: no member could become the leader");
-        } else if (isUnderWay()) {
-            refuse(
+            rejectChange(changeId, Refusal.NO_QUORUM, "a group needs at least one voter");
+        } else if (hasNoEligibleLeader(target)) {
+            rejectChange(changeId, Refusal.NO_QUORUM, "all voters have priority 0: no member could become the leader");
+        } else if (isInProgress()) {
+            rejectChange(
                     changeId,
                     Refusal.TRANSFER_IN_PROGRESS,
                     "another membership change is in progress; wait until it" + " has finished");
         } else if (leadership.transfer().isPending()) {
-            refuse(
+            rejectChange(
                     changeId,
                     Refusal.TRANSFER_IN_PROGRESS,
                     "a leadership transfer is in progress; retry on the next" + " leader");
-        } else if (!leadership.isReady()) {
-            refuse(changeId, Refusal.NOT_LEADER, "the leader has not committed an entry of its term yet: try again");
+        } else if (!leadership.hasCommittedInTerm()) {
+            rejectChange(
+                    changeId, Refusal.NOT_LEADER, "the leader has not committed an entry of its term yet: try again");
         } else {
-            String missing = missingQuorum(current.configuration(), target, now);
+            String missing = describeMissingQuorum(current.configuration(), target, now);
             if (missing != null) {
-                refuse(changeId, Refusal.NO_QUORUM, missing);
+                rejectChange(changeId, Refusal.NO_QUORUM, missing);
             } else {
-                begin(new Pending(changeId, current.configuration(), target), now);
+                startCatchUp(new PendingChange(changeId, current.configuration(), target), now);
             }
         }
     }
 
-    private static boolean nobodyMayLead(Configuration target) {
+    private static boolean hasNoEligibleLeader(Configuration target) {
         return target.members().stream()
                 .noneMatch(member -> target.voters().contains(member.id()) && member.priority() > 0);
     }
 
     /** Returns whether a membership change is in progress, including one that a previous leader started. */
-    boolean isUnderWay() {
-        ConfigurationAt current = server.configurations.inForce();
-        return pending != null || current.configuration().isJoint() || isOpen(current);
+    boolean isInProgress() {
+        ConfigurationAt current = server.configurations.active();
+        return pending != null || current.configuration().isJoint() || isUncommittedChange(current);
     }
 
     /** Returns whether a configuration is an uncommitted change. The initial configuration is not a change. */
-    private boolean isOpen(ConfigurationAt at) {
+    private boolean isUncommittedChange(ConfigurationAt at) {
         return at.id().index() > 1 && !isCommitted(at);
     }
 
@@ -117,67 +118,67 @@ final class MembershipChange {
      * Returns an error message if the current or the target voters lack a responsive quorum, otherwise null. New
      * members are assumed to be responsive, because they must catch up before they vote.
      */
-    private @Nullable String missingQuorum(Configuration current, Configuration target, long now) {
-        String missing = missingQuorum(current.voters(), current, now);
-        return missing != null ? missing : missingQuorum(target.voters(), current, now);
+    private @Nullable String describeMissingQuorum(Configuration current, Configuration target, long now) {
+        String missing = describeMissingQuorum(current.voters(), current, now);
+        return missing != null ? missing : describeMissingQuorum(target.voters(), current, now);
     }
 
-    private @Nullable String missingQuorum(SortedSet<Long> voters, Configuration current, long now) {
-        SortedSet<Long> silent = new TreeSet<>(voters);
-        silent.removeIf(id -> id == server.settings.memberId() || !current.contains(id) || mayVote(id, now));
-        return voters.size() - silent.size() >= voters.size() / 2 + 1
+    private @Nullable String describeMissingQuorum(SortedSet<Long> voters, Configuration current, long now) {
+        SortedSet<Long> unavailable = new TreeSet<>(voters);
+        unavailable.removeIf(id -> id == server.settings.memberId() || !current.contains(id) || mayVote(id, now));
+        return voters.size() - unavailable.size() >= voters.size() / 2 + 1
                 ? null
-                : "among the voters " + voters + ", members " + silent
+                : "among the voters " + voters + ", members " + unavailable
                         + " have not responded for an election timeout or are in repair mode: without them there is no"
                         + " quorum, and the group would become unavailable";
     }
 
     private boolean mayVote(long id, long now) {
-        return leadership.hasContact(id, now) && leadership.isWhole(id);
+        return leadership.hasRecentContact(id, now) && leadership.hasIntactData(id);
     }
 
-    private void refuse(long change, Refusal refusal, String why) {
-        server.outbox.changeEnded(change, refusal, why);
+    private void rejectChange(long change, Refusal refusal, String reason) {
+        server.outbox.onChangeFinished(change, refusal, reason);
     }
 
-    private void begin(Pending change, long now) {
+    private void startCatchUp(PendingChange change, long now) {
         pending = change;
-        for (Long newcomer : ConfigurationSteps.newVoters(change.before, change.target)) {
-            change.newcomers.add(new CatchUp(newcomer, server.log.lastIndex(), now));
+        for (Long newVoter : ConfigurationSteps.newVoters(change.before, change.target)) {
+            change.newVoters.add(new CatchUpTracker(newVoter, server.log.lastIndex(), now));
         }
         Configuration withLearners = ConfigurationSteps.withNewVotersAsLearners(change.before, change.target);
         if (!withLearners.learners().equals(change.before.learners())) {
             append(withLearners, now);
         }
-        advance(now);
+        promoteIfCaughtUp(now);
     }
 
     /** Promotes the new members to voters if all have caught up, or aborts the change if one of them has failed. */
-    void advance(long now) {
-        Pending change = pending;
-        if (change == null || change.decided) {
+    void promoteIfCaughtUp(long now) {
+        PendingChange change = pending;
+        if (change == null || change.votersChanged) {
             return;
         }
         long timeout = server.settings.electionTimeoutNanos();
-        for (CatchUp newcomer : change.newcomers) {
-            Progress progress = leadership.progressOf(newcomer.member);
+        for (CatchUpTracker newVoter : change.newVoters) {
+            Progress progress = leadership.progressOf(newVoter.member);
             if (progress != null) {
-                newcomer.look(progress.matchIndex(), server.log.lastIndex(), timeout, now);
+                newVoter.updateProgress(progress.matchIndex(), server.log.lastIndex(), timeout, now);
             }
         }
-        if (!isCommitted(server.configurations.inForce())) {
+        if (!isCommitted(server.configurations.active())) {
             return;
         }
-        for (CatchUp newcomer : change.newcomers) {
-            String why = givenUpBecause(newcomer, NEWCOMER_PATIENCE * timeout, now);
-            if (why != null) {
-                giveUp(change, newcomer + why, now);
+        for (CatchUpTracker newVoter : change.newVoters) {
+            String reason = abortReason(newVoter, CATCH_UP_TIMEOUTS * timeout, now);
+            if (reason != null) {
+                abortChange(change, newVoter + reason, now);
                 return;
             }
         }
-        if (change.newcomers.stream().allMatch(each -> each.isDone() && leadership.isWhole(each.member))) {
-            change.decided = true;
-            append(ConfigurationSteps.firstStep(server.configuration(), change.target), now);
+        if (change.newVoters.stream().allMatch(each -> each.isDone() && leadership.hasIntactData(each.member))) {
+            change.votersChanged = true;
+            append(ConfigurationSteps.nextConfiguration(server.configuration(), change.target), now);
         }
     }
 
@@ -185,30 +186,30 @@ final class MembershipChange {
      * Returns the reason to stop waiting for a new member, or null. Members that have caught up are checked too,
      * because one that fails before its promotion could block the change forever.
      */
-    private @Nullable String givenUpBecause(CatchUp newcomer, long patienceNanos, long now) {
-        Progress progress = leadership.progressOf(newcomer.member);
-        if (progress == null || now - progress.contactNanos > patienceNanos) {
+    private @Nullable String abortReason(CatchUpTracker newVoter, long timeoutNanos, long now) {
+        Progress progress = leadership.progressOf(newVoter.member);
+        if (progress == null || now - progress.contactNanos > timeoutNanos) {
             return " is not responding";
         }
-        if (newcomer.isTooSlow()) {
+        if (newVoter.isTooSlow()) {
             return " cannot keep up with the log";
         }
-        return newcomer.isDone() && !progress.isWhole() && now - newcomer.doneAt() > patienceNanos
+        return newVoter.isDone() && !progress.hasIntactData() && now - newVoter.caughtUpNanos() > timeoutNanos
                 ? " has the log but is still unable to vote; check whether its disk is slow"
                 : null;
     }
 
-    private void giveUp(Pending change, String why, long now) {
+    private void abortChange(PendingChange change, String reason, long now) {
         pending = null;
         if (!server.configuration().equals(change.before)) {
             append(change.before, now);
         }
-        refuse(change.id, Refusal.NO_QUORUM, why + "; the membership is unchanged");
+        rejectChange(change.id, Refusal.NO_QUORUM, reason + "; the membership is unchanged");
     }
 
     private void append(Configuration next, long now) {
         Entry entry = Entry.proposal(EntryKind.CONFIGURATION, 0, 0, ByteBuffer.wrap(next.encode()));
-        server.changes.append(entry.stamp(server.term(), server.log.lastIndex() + 1), now);
+        server.logEditor.append(entry.stamp(server.term(), server.log.lastIndex() + 1), now);
     }
 
     /**
@@ -218,40 +219,40 @@ final class MembershipChange {
      * steps down only now, because until now it might be the only member that can be elected (dissertation §4.2.2).
      */
     void onCommitted(long now) {
-        ConfigurationAt current = server.configurations.inForce();
+        ConfigurationAt current = server.configurations.active();
         if (!isCommitted(current)) {
             return;
         }
         if (current.configuration().isJoint()) {
             if (current.configuration().autoLeave()) {
-                append(ConfigurationSteps.leaveJoint(current.configuration()), now);
+                append(ConfigurationSteps.leaveJointConsensus(current.configuration()), now);
             }
             return;
         }
-        Pending change = pending;
-        if (change != null && !change.decided) {
-            advance(now);
+        PendingChange change = pending;
+        if (change != null && !change.votersChanged) {
+            promoteIfCaughtUp(now);
             return;
         }
         if (change != null) {
             pending = null;
-            server.outbox.changeEnded(change.id, Refusal.NONE, "done");
+            server.outbox.onChangeFinished(change.id, Refusal.NONE, "done");
         }
-        if (!Successor.mayLead(current.configuration(), server.settings.memberId())) {
-            server.roles.handOverAndStepDown(leadership, now);
+        if (!SuccessorSelector.mayLead(current.configuration(), server.settings.memberId())) {
+            server.roles.transferLeadershipAndStepDown(leadership, now);
         }
     }
 
     /** Returns a description of the membership change in progress, or null if there is none. */
     @Nullable String describe() {
         Configuration current = server.configuration();
-        if (pending != null && !pending.decided) {
-            return "catching up: " + pending.newcomers;
+        if (pending != null && !pending.votersChanged) {
+            return "catching up: " + pending.newVoters;
         }
         if (current.isJoint()) {
             return "joint configuration: voters " + current.outgoingVoters() + " become " + current.voters();
         }
-        return isOpen(server.configurations.inForce())
+        return isUncommittedChange(server.configurations.active())
                 ? "not committed: members "
                         + current.members().stream().map(Member::id).toList()
                 : null;
@@ -259,10 +260,11 @@ final class MembershipChange {
 
     /** Fails the pending membership request when leadership is lost. The next leader may still complete the change. */
     void onLeadershipEnded() {
-        Pending change = pending;
+        PendingChange change = pending;
         pending = null;
         if (change != null) {
-            refuse(change.id, Refusal.NOT_LEADER, "leadership was lost; check the configuration before you retry");
+            rejectChange(
+                    change.id, Refusal.NOT_LEADER, "leadership was lost; check the configuration before you retry");
         }
     }
 }

@@ -19,7 +19,7 @@ public interface Outbox {
     void send(RaftMessage message);
 
     /**
-     * Writes and syncs a batch, sends its {@link PersistBatch#afterwards()}, and then reports
+     * Writes and syncs a batch, sends its {@link PersistBatch#messagesAfterSync()}, and then reports
      * {@link RaftServer#onPersisted}. Called at most once per flush.
      */
     void persist(PersistBatch batch);
@@ -39,19 +39,19 @@ public interface Outbox {
     void readEntries(long peer, long from, long to, int maxBytes);
 
     /** A read registered by {@link RaftServer#readIndex} is linearizable once {@code index} is applied here. */
-    void readReady(long readId, long index);
+    void onReadReady(long readId, long index);
 
     /** A read registered by {@link RaftServer#readIndex} cannot be served now. */
-    void readRefused(long readId, Refusal refusal);
+    void onReadRejected(long readId, Refusal refusal);
 
     /** Reports that this member or the leader rejected a proposal. The proposal will never be applied. */
-    void proposalRefused(long source, long sequence, Refusal refusal);
+    void onProposalRejected(long source, long sequence, Refusal refusal);
 
     /**
      * Requests a snapshot that includes index {@code atLeast}, for a peer that needs entries which the log no longer
      * has. The result is reported to {@link RaftServer#onSnapshotAvailable}.
      */
-    void snapshotNeeded(long peer, long atLeast);
+    void requestSnapshot(long peer, long atLeast);
 
     /**
      * Fetches and stores a snapshot from member {@code from}, and then reports {@link RaftServer#onSnapshotReceived} or
@@ -60,7 +60,7 @@ public interface Outbox {
     void fetchSnapshot(long from, SnapshotMeta snapshot);
 
     /** Cancels a fetch that {@link #fetchSnapshot} started. No result needs to be reported. */
-    default void abandonSnapshot(long snapshotId) {}
+    default void cancelSnapshotFetch(long snapshotId) {}
 
     /**
      * Restores the state machine from a stored snapshot, and then reports {@link RaftServer#onSnapshotInstalled}.
@@ -69,34 +69,34 @@ public interface Outbox {
     void installSnapshot(SnapshotMeta snapshot);
 
     /** Reports that this member has durably left repair mode. It now votes and counts toward quorums. */
-    void repaired(String why);
+    void onRepairFinished(String reason);
 
     /** Reports that bootstrapping the cluster is waiting for these voters to respond. */
-    void foundersAwaited(SortedSet<Long> silent);
+    void onBootstrapWaiting(SortedSet<Long> missingVoters);
 
     /**
      * Reports that this member was removed from the group.
      *
      * @param leader the leader that reported the removal, or 0 if it is known only from the log
      */
-    default void removed(long leader) {}
+    default void onRemovedFromGroup(long leader) {}
 
     /**
      * Reports that bootstrapping is blocked, because another member was started with different settings.
      *
      * @param member the ID of the other member
-     * @param why a description of the difference
+     * @param reason a description of the difference
      */
-    default void founderDiffers(long member, String why) {}
+    default void onBootstrapMismatch(long member, String reason) {}
 
     /** Reports a change of the role, the term or the known leader. {@code leader} is 0 if none is known. */
-    void roleChanged(String role, long term, long leader, String why);
+    void onRoleChanged(String role, long term, long leader, String reason);
 
     /**
      * Reports that a configuration has become active, which happens when it is appended (§6), or has been committed.
      */
-    void configurationChanged(Configuration configuration, EntryId at, boolean committed);
+    void onConfigurationChanged(Configuration configuration, EntryId at, boolean committed);
 
     /** Reports the result of a membership change or leadership transfer. {@link Refusal#NONE} means success. */
-    void changeEnded(long changeId, Refusal refusal, String why);
+    void onChangeFinished(long changeId, Refusal refusal, String reason);
 }

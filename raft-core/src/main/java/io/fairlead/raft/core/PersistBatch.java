@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param hardState if not null, the new hard state
  * @param endsRepair whether to durably clear repair mode after this batch, before its completion is reported
  * @param mustSync false if the batch changes nothing that needs a sync of its own
- * @param afterwards the messages to send, in order, once this batch and all earlier ones are durable
+ * @param messagesAfterSync the messages to send, in order, once this batch and all earlier ones are durable
  */
 public record PersistBatch(
         long number,
@@ -28,4 +28,4 @@ public record PersistBatch(
         @Nullable HardState hardState,
         boolean endsRepair,
         boolean mustSync,
-        List<RaftMessage> afterwards) {}
+        List<RaftMessage> messagesAfterSync) {}

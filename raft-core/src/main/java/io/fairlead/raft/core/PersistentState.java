@@ -23,24 +23,24 @@ final class PersistentState {
     private long currentTerm;
     private long votedFor;
     private long durableTerm;
-    private HardState written;
+    private HardState lastWritten;
 
-    private long batches;
-    private long unissuedFrom;
+    private long lastBatchNumber;
+    private long firstUnsubmittedIndex;
     private long pendingTruncate;
     private @Nullable EntryId pendingReset;
     private boolean pendingEndOfRepair;
-    private List<RaftMessage> afterwards = new ArrayList<>();
+    private List<RaftMessage> messagesAfterSync = new ArrayList<>();
 
     PersistentState(HardState restored, ReplicatedLog log, Outbox outbox) {
         this.log = log;
         this.outbox = outbox;
-        this.written = restored;
+        this.lastWritten = restored;
         this.currentTerm = restored.term();
         this.votedFor = restored.votedFor();
         this.durableTerm = currentTerm;
-        this.unissuedFrom = log.lastIndex() + 1;
-        checkOrder("term of the last entry", log.last().term(), "current term", currentTerm);
+        this.firstUnsubmittedIndex = log.lastIndex() + 1;
+        checkOrder("term of the last entry", log.lastEntryId().term(), "current term", currentTerm);
     }
 
     long term() {
@@ -74,12 +74,12 @@ final class PersistentState {
     void vote(long term, long candidate, EntryId candidateLast) {
         checkEqual("term of the vote request", term, "current term", currentTerm);
         check(votedFor == 0 || votedFor == candidate, "a member may vote only once per term (§5.2)");
-        check(candidateLast.isAtLeastAsUpToDateAs(log.last()), "a vote requires an up-to-date log (§5.4.1)");
+        check(candidateLast.isAtLeastAsUpToDateAs(log.lastEntryId()), "a vote requires an up-to-date log (§5.4.1)");
         votedFor = candidate;
     }
 
     /** Records a vote for {@code member} unless this term already has one, so that no other candidate can get it. */
-    void spendVote(long member) {
+    void voteIfNotVoted(long member) {
         if (votedFor == 0) {
             votedFor = member;
         }
@@ -88,14 +88,14 @@ final class PersistentState {
     /** Records the end of repair mode in the next disk batch, and returns the number of that batch. */
     long endRepair() {
         pendingEndOfRepair = true;
-        return batches + 1;
+        return lastBatchNumber + 1;
     }
 
     /** Records that the next disk batch must remove the entries from {@code index} on. */
-    void truncated(long index) {
-        if (index < unissuedFrom) {
+    void onTruncated(long index) {
+        if (index < firstUnsubmittedIndex) {
             pendingTruncate = pendingTruncate == 0 ? index : Math.min(pendingTruncate, index);
-            unissuedFrom = index;
+            firstUnsubmittedIndex = index;
         }
     }
 
@@ -103,7 +103,7 @@ final class PersistentState {
     void reset(EntryId lastIncluded) {
         pendingReset = lastIncluded;
         pendingTruncate = 0;
-        unissuedFrom = log.lastIndex() + 1;
+        firstUnsubmittedIndex = log.lastIndex() + 1;
     }
 
     /**
@@ -112,7 +112,7 @@ final class PersistentState {
      */
     void send(RaftMessage message) {
         if (durableTerm < currentTerm) {
-            afterwards.add(message);
+            messagesAfterSync.add(message);
         } else {
             outbox.send(message);
         }
@@ -120,30 +120,34 @@ final class PersistentState {
 
     /** Sends a message once all changes up to the end of this step are on disk. */
     void sendWhenDurable(RaftMessage message) {
-        afterwards.add(message);
+        messagesAfterSync.add(message);
     }
 
     /** Submits all changes of this step to the disk, as one batch. */
     void persist() {
-        List<Entry> entries =
-                unissuedFrom > log.lastIndex() ? List.of() : log.tail().entries(unissuedFrom, Integer.MAX_VALUE);
-        boolean termOrVote = currentTerm != written.term() || votedFor != written.votedFor();
-        boolean mustSync =
-                termOrVote || !entries.isEmpty() || pendingTruncate != 0 || pendingReset != null || pendingEndOfRepair;
-        if (!mustSync && afterwards.isEmpty()) {
+        List<Entry> entries = firstUnsubmittedIndex > log.lastIndex()
+                ? List.of()
+                : log.tail().entries(firstUnsubmittedIndex, Integer.MAX_VALUE);
+        boolean termOrVoteChanged = currentTerm != lastWritten.term() || votedFor != lastWritten.votedFor();
+        boolean mustSync = termOrVoteChanged
+                || !entries.isEmpty()
+                || pendingTruncate != 0
+                || pendingReset != null
+                || pendingEndOfRepair;
+        if (!mustSync && messagesAfterSync.isEmpty()) {
             return;
         }
         HardState hardState = new HardState(currentTerm, votedFor, log.commitIndex());
-        boolean changed = mustSync && !hardState.equals(written);
+        boolean changed = mustSync && !hardState.equals(lastWritten);
         if (changed) {
-            written = hardState;
+            lastWritten = hardState;
         }
-        List<RaftMessage> messages = afterwards;
-        afterwards = new ArrayList<>();
-        batches++;
-        log.issued(batches, currentTerm);
+        List<RaftMessage> messages = messagesAfterSync;
+        messagesAfterSync = new ArrayList<>();
+        lastBatchNumber++;
+        log.onWriteSubmitted(lastBatchNumber, currentTerm);
         outbox.persist(new PersistBatch(
-                batches,
+                lastBatchNumber,
                 pendingReset,
                 pendingTruncate,
                 entries,
@@ -152,13 +156,13 @@ final class PersistentState {
                 mustSync,
                 messages));
         pendingEndOfRepair = false;
-        unissuedFrom = log.lastIndex() + 1;
+        firstUnsubmittedIndex = log.lastIndex() + 1;
         pendingTruncate = 0;
         pendingReset = null;
     }
 
     /** Called when all disk batches up to this number are durable. */
     void onPersisted(long batch) {
-        durableTerm = Math.max(durableTerm, log.persisted(batch));
+        durableTerm = Math.max(durableTerm, log.onPersisted(batch));
     }
 }

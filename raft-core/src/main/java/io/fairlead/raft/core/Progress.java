@@ -39,11 +39,11 @@ final class Progress {
     /** Whether probing is paused until the peer's next response. */
     boolean probeSent;
     /** Whether entries for this peer are being read from disk. */
-    boolean reading;
+    boolean diskReadPending;
     /** The start index of the last disk read for this peer that returned no entries, or 0 if there was none. */
-    long unread;
+    long failedReadIndex;
     /** An index that could not be read from disk twice. The peer needs a snapshot that includes it. */
-    long unreadable;
+    long unreadableIndex;
     /** Whether the leader is waiting for a snapshot to be taken for this peer. */
     boolean snapshotRequested;
     /** The send time of the newest message that the peer acknowledged. Leases must use only this timestamp. */
@@ -52,30 +52,30 @@ final class Progress {
      * The send time of the newest message whose response counts toward a quorum. It is also set when the leader starts
      * tracking the peer or leaves quiescence.
      */
-    long countingContactNanos;
+    long quorumContactNanos;
     /** The send time of the newest message that the peer responded to, even in repair mode. */
     long contactNanos;
     /**
      * The arrival time of the newest response that counts toward a quorum. Check-quorum uses this, so that latency is
      * not mistaken for a failure.
      */
-    long countingArrivalNanos;
+    long quorumArrivalNanos;
     /** The newest read round the peer has confirmed. */
     long ackedRound;
 
     /** Whether this peer was in the quorum that confirmed the last read round. */
-    boolean confirmedFirst;
+    boolean inLastReadQuorum;
 
     /** The index of the entry that removes this peer, or {@code Long.MAX_VALUE} while it is a member. */
-    long leavesAt = Long.MAX_VALUE;
+    long removalIndex = Long.MAX_VALUE;
     /** The time at which the leader stops trying to notify this peer of its removal. */
-    long leavesUntil = Long.MAX_VALUE;
+    long removalDeadline = Long.MAX_VALUE;
     /** The highest commit index that was sent to this peer. */
     long commitSent;
     /** The highest index whose commit a proposal or read on this peer is waiting for. */
     long commitAwaited;
     /** Whether the peer has confirmed that it is quiesced. */
-    boolean quiet;
+    boolean quiesced;
     /** How long the peer's oldest unsynced write has been waiting, according to its last response. */
     long unsyncedNanos;
 
@@ -83,8 +83,8 @@ final class Progress {
         this.peer = peer;
         this.nextIndex = nextIndex;
         this.contactNanos = nowNanos;
-        this.countingContactNanos = nowNanos;
-        this.countingArrivalNanos = nowNanos;
+        this.quorumContactNanos = nowNanos;
+        this.quorumArrivalNanos = nowNanos;
         this.inflights = new Inflights(maxInflightMessages, maxInflightBytes);
     }
 
@@ -105,17 +105,17 @@ final class Progress {
     }
 
     /** Returns whether the peer has reported intact data, so that it can vote and become the leader. */
-    boolean isWhole() {
+    boolean hasIntactData() {
         return standing == Standing.WHOLE;
     }
 
     /** Returns whether the peer has not reported its repair state yet, or has started with an empty disk. */
-    boolean isUnproven() {
+    boolean isDataUnverified() {
         return standing == Standing.UNPROVEN;
     }
 
     /** Returns whether the peer's responses count toward a quorum. False until it has reported its repair state. */
-    boolean counts() {
+    boolean countsTowardQuorum() {
         return standing.counts();
     }
 
@@ -132,43 +132,43 @@ final class Progress {
     }
 
     /** Returns whether the peer was removed, and is tracked only until it has been notified. */
-    boolean isLeaving() {
-        return leavesAt != Long.MAX_VALUE;
+    boolean isBeingRemoved() {
+        return removalIndex != Long.MAX_VALUE;
     }
 
     /** Restarts the snapshot timeout, because the peer has reported progress. */
-    void snapshotAlive(long nowNanos) {
+    void onSnapshotProgress(long nowNanos) {
         pendingSnapshotSince = nowNanos;
     }
 
     /** Returns whether flow control allows another AppendEntries message to this peer. */
     boolean maySend() {
         if (state == State.REPLICATE) {
-            return !inflights.isFull() && !reading;
+            return !inflights.isFull() && !diskReadPending;
         }
-        return state == State.PROBE && !probeSent && !reading;
+        return state == State.PROBE && !probeSent && !diskReadPending;
     }
 
     /** Records the peer's response to a message that was sent at {@code sentAtNanos}. */
-    void heard(long sentAtNanos, long round, long unsynced, Standing said, long now) {
+    void recordResponse(long sentAtNanos, long round, long unsynced, Standing reportedStanding, long now) {
         unsyncedNanos = unsynced;
-        standing = said;
-        boolean counts = counts();
+        standing = reportedStanding;
+        boolean countsTowardQuorum = countsTowardQuorum();
         if (sentAtNanos != 0) { // A send time of 0 means that the response belongs to no particular request.
             contactNanos = Math.max(contactNanos, sentAtNanos);
         }
-        if (counts && sentAtNanos != 0) {
+        if (countsTowardQuorum && sentAtNanos != 0) {
             ackedSendNanos = Math.max(ackedSendNanos, sentAtNanos);
-            countingContactNanos = Math.max(countingContactNanos, sentAtNanos);
-            countingArrivalNanos = now;
+            quorumContactNanos = Math.max(quorumContactNanos, sentAtNanos);
+            quorumArrivalNanos = now;
         }
-        if (counts) {
+        if (countsTowardQuorum) {
             ackedRound = Math.max(ackedRound, round);
         }
     }
 
     /** Resets the match index and probes again, because the peer has lost entries that it had acknowledged. */
-    void lost(long rejected) {
+    void onEntriesLost(long rejected) {
         matchIndex = 0;
         reset(State.PROBE);
         nextIndex = rejected + 1;
@@ -178,7 +178,7 @@ final class Progress {
      * Records that entries up to {@code lastIndex} were sent. Only nextIndex may advance: the message can be lost, and
      * the leader commits by the acknowledged indexes (figure 2).
      */
-    void sent(long lastIndex, int bytes, long now) {
+    void onEntriesSent(long lastIndex, int bytes, long now) {
         if (state == State.REPLICATE) {
             inflights.add(lastIndex, bytes, now);
             nextIndex = lastIndex + 1;
@@ -188,16 +188,16 @@ final class Progress {
     }
 
     /** Records that the peer has all entries up to {@code index}, and returns whether that may be new progress. */
-    boolean matched(long index, long now) {
-        boolean news = index > matchIndex || index > acknowledgedIndex;
+    boolean updateMatchIndex(long index, long now) {
+        boolean advanced = index > matchIndex || index > acknowledgedIndex;
         matchIndex = Math.max(matchIndex, index);
-        if (counts()) {
+        if (countsTowardQuorum()) {
             acknowledgedIndex = Math.max(acknowledgedIndex, index);
         }
         nextIndex = Math.max(nextIndex, index + 1);
         probeSent = false;
-        inflights.freeTo(index, now);
-        return news;
+        inflights.releaseUpTo(index, now);
+        return advanced;
     }
 
     void becomeReplicate() {
@@ -212,7 +212,7 @@ final class Progress {
     }
 
     /** Resumes probing from the match index, because the peer did not install the snapshot. */
-    void snapshotFailed() {
+    void onSnapshotFailed() {
         pendingSnapshot = 0;
         becomeProbe();
     }
@@ -224,7 +224,7 @@ final class Progress {
     }
 
     /** Moves nextIndex back after a rejected append (§5.3). Returns false if the rejection is stale and was ignored. */
-    boolean refused(long rejected, long nextProbe) {
+    boolean onAppendRejected(long rejected, long nextProbe) {
         if (state == State.REPLICATE) {
             if (rejected <= matchIndex) {
                 return false;

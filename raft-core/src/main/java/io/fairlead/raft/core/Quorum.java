@@ -24,11 +24,12 @@ final class Quorum {
     private Quorum() {}
 
     /** Returns the highest value that a quorum has reached, or {@code Long.MAX_VALUE} if there are no voters. */
-    static long reached(Configuration configuration, LongUnaryOperator valueOf) {
-        return Math.min(reached(configuration.voters(), valueOf), reached(configuration.outgoingVoters(), valueOf));
+    static long majorityValue(Configuration configuration, LongUnaryOperator valueOf) {
+        return Math.min(
+                majorityValue(configuration.voters(), valueOf), majorityValue(configuration.outgoingVoters(), valueOf));
     }
 
-    private static long reached(SortedSet<Long> voters, LongUnaryOperator valueOf) {
+    private static long majorityValue(SortedSet<Long> voters, LongUnaryOperator valueOf) {
         if (voters.isEmpty()) {
             return Long.MAX_VALUE;
         }
@@ -42,32 +43,32 @@ final class Quorum {
     }
 
     /** Counts votes. An election is won with a majority of each voter set, and lost once that is impossible. */
-    static Outcome vote(Configuration configuration, LongPredicate granted, LongPredicate refused) {
-        Outcome incoming = vote(configuration.voters(), granted, refused);
-        Outcome outgoing = vote(configuration.outgoingVoters(), granted, refused);
+    static Outcome countVotes(Configuration configuration, LongPredicate granted, LongPredicate rejected) {
+        Outcome incoming = countVotes(configuration.voters(), granted, rejected);
+        Outcome outgoing = countVotes(configuration.outgoingVoters(), granted, rejected);
         if (incoming == Outcome.LOST || outgoing == Outcome.LOST) {
             return Outcome.LOST;
         }
         return incoming == Outcome.WON && outgoing == Outcome.WON ? Outcome.WON : Outcome.PENDING;
     }
 
-    private static Outcome vote(SortedSet<Long> voters, LongPredicate granted, LongPredicate refused) {
+    private static Outcome countVotes(SortedSet<Long> voters, LongPredicate granted, LongPredicate rejected) {
         if (voters.isEmpty()) {
             return Outcome.WON;
         }
         int grants = 0;
-        int refusals = 0;
+        int rejections = 0;
         for (Long voter : voters) {
             if (granted.test(voter)) {
                 grants++;
-            } else if (refused.test(voter)) {
-                refusals++;
+            } else if (rejected.test(voter)) {
+                rejections++;
             }
         }
         int majority = voters.size() / 2 + 1;
         if (grants >= majority) {
             return Outcome.WON;
         }
-        return refusals > voters.size() - majority ? Outcome.LOST : Outcome.PENDING;
+        return rejections > voters.size() - majority ? Outcome.LOST : Outcome.PENDING;
     }
 }

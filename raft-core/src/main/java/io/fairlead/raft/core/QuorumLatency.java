@@ -21,7 +21,7 @@ final class QuorumLatency {
     }
 
     /** Records a round trip. A shorter one replaces the peak only after the peak has expired. */
-    void record(long roundTripNanos, long now) {
+    void recordRoundTrip(long roundTripNanos, long now) {
         if (roundTripNanos >= peakNanos || now >= peakUntil) {
             peakNanos = roundTripNanos;
             peakUntil = now + MEMORY_TIMEOUTS * timeoutNanos;

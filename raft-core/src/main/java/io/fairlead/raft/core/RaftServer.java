@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member of one Raft group: the entry point for messages, clock ticks and completed I/O. It performs no I/O itself,
  * and sends all outputs to the {@link Outbox}. The protocol rules are in {@link Elections}, {@link Leadership},
- * {@link Following} and {@link IncomingSnapshot}.
+ * {@link AppendEntriesHandler} and {@link InstallSnapshotHandler}.
  *
  * <p>The caller passes any number of inputs and then calls {@link #flush}. This is one <em>step</em>, which produces at
  * most one disk batch and one round of replication.
@@ -34,21 +34,21 @@ public final class RaftServer {
     final ReplicatedLog log;
     final ConfigurationHistory configurations;
     final PersistentState persistent;
-    final Candidacy candidacy;
+    final ElectionEligibility eligibility;
     final ElectionTimer timer;
-    final ReadRequests reads;
-    final RoleChanges roles;
-    final PreferredLeader preferred;
-    final Following following;
-    final IncomingSnapshot incoming;
-    final LogChanges changes;
-    final Repair repair;
-    final StalledDisk disk;
-    final QuietFollowing quiet;
+    final ReadIndexHandler reads;
+    final RoleTransitions roles;
+    final LeaderPriorityPolicy priorityPolicy;
+    final AppendEntriesHandler appendHandler;
+    final InstallSnapshotHandler snapshotHandler;
+    final LogEditor logEditor;
+    final RepairMode repair;
+    final DiskStallMonitor disk;
+    final FollowerQuiescence quiescence;
 
     private final Elections elections;
-    private final ForwardedProposals forwarded;
-    private final MessageDispatch dispatch;
+    private final ProposalForwarder forwarder;
+    private final MessageDispatcher dispatcher;
     private final SplitMix random;
 
     private @Nullable SnapshotMeta newestSnapshot;
@@ -59,33 +59,33 @@ public final class RaftServer {
      * @param seed the seed for election timeouts and process run IDs; must be different on every start
      * @param now the monotonic time in nanoseconds, as in all other methods
      */
-    public RaftServer(ServerSettings settings, Restored restored, long seed, long now, Outbox outbox) {
+    public RaftServer(ServerSettings settings, RestoredState restored, long seed, long now, Outbox outbox) {
         this.settings = settings;
         this.outbox = outbox;
         this.random = new SplitMix(seed);
         this.log = new ReplicatedLog(restored, settings.logCacheBytes());
         this.configurations = new ConfigurationHistory(restored.configurations());
         this.persistent = new PersistentState(restored.hardState(), log, outbox);
-        this.candidacy = new Candidacy(this);
+        this.eligibility = new ElectionEligibility(this);
         this.timer = new ElectionTimer(this, random);
-        this.reads = new ReadRequests(this);
-        this.roles = new RoleChanges(this);
-        this.preferred = new PreferredLeader(this);
-        this.following = new Following(this);
-        this.incoming = new IncomingSnapshot(this, following);
-        this.changes = new LogChanges(this);
-        this.disk = new StalledDisk(this);
-        this.quiet = new QuietFollowing(this);
+        this.reads = new ReadIndexHandler(this);
+        this.roles = new RoleTransitions(this);
+        this.priorityPolicy = new LeaderPriorityPolicy(this);
+        this.appendHandler = new AppendEntriesHandler(this);
+        this.snapshotHandler = new InstallSnapshotHandler(this, appendHandler);
+        this.logEditor = new LogEditor(this);
+        this.disk = new DiskStallMonitor(this);
+        this.quiescence = new FollowerQuiescence(this);
         this.elections = new Elections(this);
-        this.forwarded = new ForwardedProposals(this, random.next(), restored);
-        this.repair = new Repair(this, restored, random.next(), now);
-        this.dispatch = new MessageDispatch(this, elections, forwarded);
-        if (candidacy.mayHavePromised(restored.fresh())) {
+        this.forwarder = new ProposalForwarder(this, random.next(), restored);
+        this.repair = new RepairMode(this, restored, random.next(), now);
+        this.dispatcher = new MessageDispatcher(this, elections, forwarder);
+        if (eligibility.mayHaveGrantedLease(restored.fresh())) {
             // A lease granted before the restart may still be valid. Voting now could elect a new leader while the old
             // one still serves reads (dissertation §6.4.1).
-            timer.promise(now);
+            timer.startLeaderStickiness(now);
         }
-        timer.begin(now);
+        timer.start(now);
     }
 
     // Inputs from the runtime.
@@ -95,7 +95,7 @@ public final class RaftServer {
         if (message.to() != settings.memberId() || message.from() == settings.memberId()) {
             return;
         }
-        dispatch.onMessage(message, now);
+        dispatcher.onMessage(message, now);
     }
 
     /** Handles the timeouts that have expired by {@code now}. Calling this early is harmless. */
@@ -104,12 +104,12 @@ public final class RaftServer {
         if (leadership != null) {
             leadership.transfer().onTick(now);
         }
-        reads.expire(now);
+        reads.expireRequests(now);
         if (leadership != null) {
             if (now >= leadership.heartbeatDeadline()) {
                 leadership.onHeartbeatTimeout(now);
             }
-        } else if (now >= timer.deadline() && timer.expire(now)) {
+        } else if (now >= timer.deadline() && timer.onDeadline(now)) {
             if (elections.mayCampaign()) {
                 elections.startPreVote(now);
                 return;
@@ -117,8 +117,8 @@ public final class RaftServer {
             if (leader() != 0) {
                 roles.becomeFollower(term(), 0, "election timeout elapsed, but this member may not campaign", now);
             }
-            if (candidacy.seemsRemoved() && timer.isForsaken(now)) {
-                elections.removed(0, now);
+            if (eligibility.seemsRemoved() && timer.isRemovalGraceOver(now)) {
+                elections.onRemovedFromGroup(0, now);
             }
         }
     }
@@ -132,23 +132,23 @@ public final class RaftServer {
 
     /** Appends a proposal if this member is the leader, and otherwise forwards it. Without a leader, it is rejected. */
     public void propose(Entry proposal, long now) {
-        quiet.wake(now);
+        quiescence.unquiesce(now);
         Leadership leadership = leadership();
         if (leadership != null) {
             Refusal refusal = leadership.propose(proposal);
             if (refusal != Refusal.NONE) {
-                outbox.proposalRefused(proposal.source(), proposal.sequence(), refusal);
+                outbox.onProposalRejected(proposal.source(), proposal.sequence(), refusal);
             }
         } else if (isRemoved()) {
-            outbox.proposalRefused(proposal.source(), proposal.sequence(), Refusal.REMOVED);
+            outbox.onProposalRejected(proposal.source(), proposal.sequence(), Refusal.REMOVED);
         } else {
-            forwarded.add(proposal);
+            forwarder.add(proposal);
         }
     }
 
     /** Asks for an index at which a read that begins now is linearizable (dissertation §6.4). */
     public void readIndex(long readId, long now) {
-        quiet.wake(now);
+        quiescence.unquiesce(now);
         reads.read(readId, now);
     }
 
@@ -166,7 +166,7 @@ public final class RaftServer {
 
     /** Called when the state machine has applied all entries up to {@code index}. */
     public void onApplied(long index, long now) {
-        log.applied(index);
+        log.onApplied(index);
     }
 
     /**
@@ -189,23 +189,23 @@ public final class RaftServer {
         }
         Leadership leadership = leadership();
         if (leadership != null) {
-            leadership.snapshots().onAvailable();
+            leadership.snapshots().onSnapshotAvailable();
         }
     }
 
     /** Called when the snapshot requested by {@link Outbox#fetchSnapshot} has been fetched and is durable. */
     public void onSnapshotReceived(SnapshotMeta snapshot, long now) {
-        incoming.onReceived(snapshot);
+        snapshotHandler.onSnapshotReceived(snapshot);
     }
 
     /** Called when the snapshot requested by {@link Outbox#fetchSnapshot} could not be fetched or is corrupt. */
     public void onSnapshotFailed(long snapshotId, long now) {
-        incoming.onFailed(snapshotId);
+        snapshotHandler.onSnapshotFailed(snapshotId);
     }
 
     /** Called when the state machine has been restored from a snapshot. */
     public void onSnapshotInstalled(SnapshotMeta snapshot, long now) {
-        incoming.onInstalled(snapshot, now);
+        snapshotHandler.onSnapshotInstalled(snapshot, now);
         newestSnapshot = snapshot;
     }
 
@@ -213,10 +213,10 @@ public final class RaftServer {
      * Called when a member's node has a new process run ID, or is unreachable (ID 0). A leader quiesces only after this
      * was also called for its own node.
      *
-     * @param heardAt the time of the last contact with the node's previous run
+     * @param lastContactNanos the time of the last contact with the node's previous run
      */
-    public void onNode(long member, long life, long heardAt, long now) {
-        quiet.onNode(member, life, heardAt, now);
+    public void onNodeStatusChanged(long member, long processRun, long lastContactNanos, long now) {
+        quiescence.onNodeStatusChanged(member, processRun, lastContactNanos, now);
     }
 
     /** Called when the connection to a peer is down. Messages in flight to it may be lost. */
@@ -230,57 +230,57 @@ public final class RaftServer {
     /** Called when compaction has deleted the entries before {@code firstIndex} from disk. */
     public void onCompacted(long firstIndex) {
         log.compactTo(firstIndex);
-        configurations.compactTo(log.beforeFirst().index());
+        configurations.compactTo(log.entryBeforeFirst().index());
     }
 
     /** Rejects forwarded proposals that the transport dropped before sending, so that they can be retried safely. */
     public void onNotSent(ForwardProposals unsent) {
-        forwarded.onNotSent(unsent);
+        forwarder.onNotSent(unsent);
     }
 
     /** Records how long the oldest unsynced write has been waiting; 0 means that none is waiting. */
     public void onDiskDelay(long oldestUnsyncedNanos, long now) {
-        disk.onDelay(oldestUnsyncedNanos, now);
+        disk.onDiskDelay(oldestUnsyncedNanos, now);
     }
 
     /**
      * Called after this process was paused for {@code nanos}, before any input that was queued during the pause. After
      * a long pause, a leader rejects proposals until a quorum has responded again.
      */
-    public void onPause(long nanos, long now) {
+    public void onProcessPause(long nanos, long now) {
         Leadership leadership = leadership();
         if (leadership != null && nanos >= settings.electionTimeoutNanos()) {
-            leadership.confirmFrom(now);
+            leadership.requireQuorumConfirmation(now);
         }
     }
 
     /**
-     * Transfers leadership to {@code target}, or to the best voter if it is 0. {@link Outbox#changeEnded} gets the
+     * Transfers leadership to {@code target}, or to the best voter if it is 0. {@link Outbox#onChangeFinished} gets the
      * result.
      */
     public void transferLeadership(long changeId, long target, long now) {
-        quiet.wake(now);
+        quiescence.unquiesce(now);
         Leadership leadership = leadership();
         if (leadership != null) {
             leadership.transfer().start(changeId, target, now);
         } else {
-            refuseChange(changeId);
+            rejectChange(changeId);
         }
     }
 
-    /** Starts a membership change to {@code target}. {@link Outbox#changeEnded} gets the result. */
+    /** Starts a membership change to {@code target}. {@link Outbox#onChangeFinished} gets the result. */
     public void changeMembership(long changeId, Configuration target, long expectedVersion, long now) {
-        quiet.wake(now);
+        quiescence.unquiesce(now);
         Leadership leadership = leadership();
         if (leadership != null) {
             leadership.membership().start(changeId, target, expectedVersion, now);
         } else {
-            refuseChange(changeId);
+            rejectChange(changeId);
         }
     }
 
-    private void refuseChange(long changeId) {
-        outbox.changeEnded(changeId, Refusal.NOT_LEADER, "this member is not the leader");
+    private void rejectChange(long changeId) {
+        outbox.onChangeFinished(changeId, Refusal.NOT_LEADER, "this member is not the leader");
     }
 
     /**
@@ -290,7 +290,7 @@ public final class RaftServer {
     public long compactableUpTo(long limit, long now) {
         long safe = Math.min(limit, Math.min(log.appliedIndex(), log.commitIndex()));
         Leadership leadership = leadership();
-        return leadership != null ? leadership.neededByPeers(safe, now) : safe;
+        return leadership != null ? leadership.minActivePeerIndex(safe, now) : safe;
     }
 
     /**
@@ -301,50 +301,50 @@ public final class RaftServer {
         if (leadership != null) {
             leadership.replicate(now);
         }
-        repair.step(now);
-        forwarded.flush();
-        following.flush();
+        repair.advanceRepair(now);
+        forwarder.flush();
+        appendHandler.flush();
         persistent.persist();
-        if (!incoming.isReplacingState()) {
-            log.handOut(settings.maxApplyBytes(), outbox);
+        if (!snapshotHandler.isInstalling()) {
+            log.applyCommitted(settings.maxApplyBytes(), outbox);
         }
         log.evict(
-                leadership == null || !log.tail().isCrowded()
+                leadership == null || !log.tail().isAboveEvictionThreshold()
                         ? Long.MAX_VALUE
-                        : leadership.neededByPeers(log.lastIndex(), now) + 1);
+                        : leadership.minActivePeerIndex(log.lastIndex(), now) + 1);
     }
 
     /**
      * Returns whether {@link #onPersisted} could cause anything to be sent, committed or applied now. If not, the
      * caller may defer that call until the next input.
      */
-    public boolean awaitsPersisted() {
+    public boolean isWaitingForSync() {
         Leadership leadership = leadership();
         return leadership != null
-                ? !persistent.isTermDurable() || log.hasMoreToApply() || leadership.lacksOnlyOwnDisk()
-                : awaitsAsFollower();
+                ? !persistent.isTermDurable() || log.hasMoreToApply() || leadership.isCommitWaitingForLocalSync()
+                : hasPendingFollowerWork();
     }
 
     /** Returns whether {@link #onApplied} could produce an output now. If not, the caller may defer that call. */
-    public boolean awaitsApplied() {
-        return leadership() != null ? log.hasMoreToApply() : awaitsAsFollower();
+    public boolean isWaitingForApply() {
+        return leadership() != null ? log.hasMoreToApply() : hasPendingFollowerWork();
     }
 
     /**
      * Returns whether {@link #readIndex} could make progress now. It cannot while the leader has a read round in
      * flight.
      */
-    public boolean awaitsReads() {
+    public boolean canStartRead() {
         Leadership leadership = leadership();
-        return leadership == null || leadership.reads().awaitedRound() == 0;
+        return leadership == null || leadership.reads().pendingReadRound() == 0;
     }
 
-    private boolean awaitsAsFollower() {
-        boolean follows = roles.current() instanceof Role.Follower && leader() != 0;
+    private boolean hasPendingFollowerWork() {
+        boolean follows = roles.currentRole() instanceof Role.Follower && leader() != 0;
         return !follows
                 || !persistent.isTermDurable()
-                || repair.isNeeded()
-                || incoming.isUnderWay()
+                || repair.isActive()
+                || snapshotHandler.isInProgress()
                 || log.hasMoreToApply();
     }
 
@@ -376,19 +376,19 @@ public final class RaftServer {
     public String role() {
         Configuration configuration = configuration();
         boolean learner = configuration.hasLearners()
-                && roles.current() instanceof Role.Follower
+                && roles.currentRole() instanceof Role.Follower
                 && configuration.learners().contains(settings.memberId());
-        return learner ? "LEARNER" : roles.current().toString();
+        return learner ? "LEARNER" : roles.currentRole().toString();
     }
 
     /** Returns whether this member is the leader. */
-    public boolean leads() {
+    public boolean isLeader() {
         return leadership() != null;
     }
 
     /** Returns whether this member was removed from the group, as far as it knows. */
     public boolean isRemoved() {
-        return timer.isUnwanted() || candidacy.seemsRemoved();
+        return timer.isRemoved() || eligibility.seemsRemoved();
     }
 
     /** Returns the ID of the known leader, or 0 if none is known. */
@@ -397,9 +397,9 @@ public final class RaftServer {
     }
 
     /** Returns whether this member is the leader and has committed an entry of its term. */
-    public boolean isReady() {
+    public boolean isLeaderReady() {
         Leadership leadership = leadership();
-        return leadership != null && leadership.isReady();
+        return leadership != null && leadership.hasCommittedInTerm();
     }
 
     /** Returns the index of the first entry in the log. */
@@ -439,17 +439,17 @@ public final class RaftServer {
 
     /** Returns the active configuration, which may not be committed yet. */
     public Configuration configuration() {
-        return configurations.inForce().configuration();
+        return configurations.active().configuration();
     }
 
     /** Returns the term and index of the entry that contains the active configuration. */
     public EntryId configurationId() {
-        return configurations.inForce().id();
+        return configurations.active().id();
     }
 
     /** Returns the configuration that was active at {@code index}. */
     public ConfigurationAt configurationAt(long index) {
-        return configurations.at(index);
+        return configurations.activeAt(index);
     }
 
     /**
@@ -462,9 +462,9 @@ public final class RaftServer {
     }
 
     /** Returns whether this member is quiesced: it neither sends nor expects heartbeats, because the group is idle. */
-    public boolean isQuiet() {
+    public boolean isQuiesced() {
         Leadership leadership = leadership();
-        return leadership != null ? leadership.quiet().isSilent() : quiet.isQuiet();
+        return leadership != null ? leadership.quiescence().isQuiesced() : quiescence.isQuiesced();
     }
 
     /** Returns the remaining time of this member's leader lease, or a value of 0 or less if it has none. */
@@ -483,8 +483,8 @@ public final class RaftServer {
     }
 
     /** Returns whether and how this member may have lost data. Any value other than WHOLE means repair mode. */
-    public Standing standing() {
-        return repair.standing();
+    public Standing repairState() {
+        return repair.repairState();
     }
 
     @Nullable SnapshotMeta newestSnapshot() {
@@ -496,7 +496,7 @@ public final class RaftServer {
      * is linear in the number of members.
      */
     public List<String> explain(long now) {
-        return Explanation.of(this, elections, now);
+        return GroupDiagnostics.diagnose(this, elections, now);
     }
 
     /** Returns the replication status of the other members, or an empty list if this member is not the leader. */
@@ -505,12 +505,12 @@ public final class RaftServer {
         return leadership == null
                 ? List.of()
                 : leadership.peers().stream()
-                        .filter(progress -> !progress.isLeaving())
+                        .filter(progress -> !progress.isBeingRemoved())
                         .map(progress -> new FollowerStatus(
                                 progress.peer,
                                 progress.matchIndex(),
                                 Math.max(0, now - progress.contactNanos),
-                                progress.isWhole()))
+                                progress.hasIntactData()))
                         .toList();
     }
 
@@ -521,13 +521,13 @@ public final class RaftServer {
             term(),
             votedFor(),
             leader(),
-            roles.current().toString().hashCode(),
+            roles.currentRole().toString().hashCode(),
             log.lastIndex(),
-            log.last().term(),
+            log.lastEntryId().term(),
             log.durableIndex(),
             log.commitIndex(),
             log.appliedIndex(),
-            log.beforeFirst().index(),
+            log.entryBeforeFirst().index(),
             configurationId().index(),
             random.state()
         }) {

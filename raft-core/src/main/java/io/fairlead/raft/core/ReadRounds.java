@@ -16,26 +16,26 @@ final class ReadRounds {
     /** A pending read. {@code peer} is the requesting member, which is the leader itself for a local read. */
     record Read(long peer, long id, long index) {}
 
-    private List<Read> forming = new ArrayList<>();
-    private List<Read> underWay = List.of();
+    private List<Read> queued = new ArrayList<>();
+    private List<Read> inFlight = List.of();
     private long round;
 
     /** Returns the number of the newest read round. Responses to messages that are sent from now on confirm it. */
-    long current() {
+    long currentRound() {
         return round;
     }
 
     boolean isIdle() {
-        return underWay.isEmpty() && forming.isEmpty();
+        return inFlight.isEmpty() && queued.isEmpty();
     }
 
-    boolean isWaitingForAnswers() {
-        return !underWay.isEmpty();
+    boolean hasRoundInFlight() {
+        return !inFlight.isEmpty();
     }
 
     /** Queues a read for the next round, with the current commit index as its read index. */
     void add(long peer, long id, long commitIndex) {
-        forming.add(new Read(peer, id, commitIndex));
+        queued.add(new Read(peer, id, commitIndex));
     }
 
     /**
@@ -44,16 +44,16 @@ final class ReadRounds {
      * @param commitIndex the minimum read index, which matters for reads that arrived before the leader's first commit
      * @return whether a round was started
      */
-    boolean begin(long commitIndex) {
-        if (!underWay.isEmpty() || forming.isEmpty()) {
+    boolean startRound(long commitIndex) {
+        if (!inFlight.isEmpty() || queued.isEmpty()) {
             return false;
         }
-        List<Read> closed = new ArrayList<>(forming.size());
-        for (Read read : forming) {
-            closed.add(read.index() >= commitIndex ? read : new Read(read.peer(), read.id(), commitIndex));
+        List<Read> batch = new ArrayList<>(queued.size());
+        for (Read read : queued) {
+            batch.add(read.index() >= commitIndex ? read : new Read(read.peer(), read.id(), commitIndex));
         }
-        underWay = closed;
-        forming = new ArrayList<>();
+        inFlight = batch;
+        queued = new ArrayList<>();
         round++;
         return true;
     }
@@ -62,21 +62,21 @@ final class ReadRounds {
      * Removes and returns the reads in flight if a quorum has confirmed their round. Without that confirmation, a
      * leader that was deposed without noticing would return stale data (§8).
      */
-    List<Read> takeConfirmed(Configuration configuration, LongUnaryOperator ackedRound) {
-        if (underWay.isEmpty() || Quorum.reached(configuration, ackedRound) < round) {
+    List<Read> takeConfirmedReads(Configuration configuration, LongUnaryOperator ackedRound) {
+        if (inFlight.isEmpty() || Quorum.majorityValue(configuration, ackedRound) < round) {
             return List.of();
         }
-        List<Read> confirmed = underWay;
-        underWay = List.of();
+        List<Read> confirmed = inFlight;
+        inFlight = List.of();
         return confirmed;
     }
 
     /** Removes and returns all pending reads, confirmed or not. */
-    List<Read> takeAll() {
-        List<Read> all = new ArrayList<>(underWay);
-        all.addAll(forming);
-        underWay = List.of();
-        forming = new ArrayList<>();
+    List<Read> takeAllReads() {
+        List<Read> all = new ArrayList<>(inFlight);
+        all.addAll(queued);
+        inFlight = List.of();
+        queued = new ArrayList<>();
         return all;
     }
 }

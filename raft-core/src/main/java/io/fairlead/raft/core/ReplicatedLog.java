@@ -20,9 +20,9 @@ import java.util.List;
 final class ReplicatedLog {
     private final TermIndex terms;
     private final LogTail tail;
-    private final ArrayDeque<Issued> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<PendingWrite> inFlight = new ArrayDeque<>();
     /** The applied index at startup if log entries were lost, otherwise 0. It may exceed the last log index. */
-    private final long aheadIndex;
+    private final long appliedBeforeLoss;
 
     private EntryId beforeFirst;
     private long durableIndex;
@@ -31,24 +31,24 @@ final class ReplicatedLog {
     private long appliedIndex;
 
     /** A disk write in flight, with the last index that it makes durable. Truncation lowers that index. */
-    private static final class Issued {
+    private static final class PendingWrite {
         final long batch;
         final long term;
         long lastIndex;
 
-        Issued(long batch, long lastIndex, long term) {
+        PendingWrite(long batch, long lastIndex, long term) {
             this.batch = batch;
             this.lastIndex = lastIndex;
             this.term = term;
         }
     }
 
-    ReplicatedLog(Restored restored, long cacheBytes) {
+    ReplicatedLog(RestoredState restored, long cacheBytes) {
         this.beforeFirst = restored.beforeFirst();
         this.terms = new TermIndex(beforeFirst, restored.terms());
         this.tail = new LogTail(restored.last().index() - restored.tail().size(), cacheBytes);
         for (Entry entry : restored.tail()) {
-            checkNext(entry);
+            checkIsNextIndex(entry);
             tail.add(entry);
         }
         this.durableIndex = lastIndex();
@@ -56,36 +56,36 @@ final class ReplicatedLog {
         if (restored.standing().hasLost()) {
             // The surviving log may be an outdated version, so only a leader can tell which entries are committed. The
             // state machine may be ahead of the log; entries that it has already applied are skipped.
-            this.aheadIndex = appliedIndex;
+            this.appliedBeforeLoss = appliedIndex;
             this.applyingIndex = beforeFirst.index();
             this.commitIndex = beforeFirst.index();
         } else {
-            this.aheadIndex = 0;
+            this.appliedBeforeLoss = 0;
             this.applyingIndex = appliedIndex;
             this.commitIndex =
                     Math.max(appliedIndex, Math.min(restored.hardState().commitIndex(), lastIndex()));
         }
-        checkPointers();
+        checkIndexOrder();
     }
 
     /** Checks the required order of the applied, commit, durable and last indexes. */
-    private void checkPointers() {
+    private void checkIndexOrder() {
         checkOrder("index before the first entry", beforeFirst.index(), "applied index", appliedIndex);
         checkOrder(
                 "applied index",
                 appliedIndex,
                 "last index passed to the state machine",
-                Math.max(applyingIndex, aheadIndex));
+                Math.max(applyingIndex, appliedBeforeLoss));
         checkOrder("last index passed to the state machine", applyingIndex, "commit index", commitIndex);
         checkOrder("commit index", commitIndex, "last index", lastIndex());
         checkOrder("durable index", durableIndex, "last index", lastIndex());
     }
 
-    private void checkNext(Entry entry) {
+    private void checkIsNextIndex(Entry entry) {
         checkEqual("index of an entry", entry.index(), "the index after the last entry", lastIndex() + 1);
     }
 
-    EntryId beforeFirst() {
+    EntryId entryBeforeFirst() {
         return beforeFirst;
     }
 
@@ -94,10 +94,10 @@ final class ReplicatedLog {
     }
 
     long lastIndex() {
-        return tail.last();
+        return tail.lastIndex();
     }
 
-    EntryId last() {
+    EntryId lastEntryId() {
         return new EntryId(termAt(lastIndex()), lastIndex());
     }
 
@@ -138,7 +138,7 @@ final class ReplicatedLog {
     }
 
     /** Returns the highest index at which this log could match a follower that sent the conflict hint {@code hint}. */
-    long probeAfter(EntryId hint) {
+    long probeIndexForHint(EntryId hint) {
         return hint.term() > 0
                 ? terms.lastIndexOfTermAtMost(hint.term(), Math.min(hint.index(), lastIndex()))
                 : hint.index();
@@ -146,7 +146,7 @@ final class ReplicatedLog {
 
     /** Appends an entry, which must have the next index and must not have a lower term than the last entry. */
     void append(Entry entry) {
-        checkNext(entry);
+        checkIsNextIndex(entry);
         terms.append(entry.index(), entry.term());
         tail.add(entry);
     }
@@ -169,8 +169,8 @@ final class ReplicatedLog {
         durableIndex = Math.min(durableIndex, lastIndex());
         // Writes in flight contain the removed entries. Their completion must not mark the replacements as durable, or
         // those would be acknowledged before they are on disk (figure 2).
-        for (Issued issued : inFlight) {
-            issued.lastIndex = Math.min(issued.lastIndex, lastIndex());
+        for (PendingWrite write : inFlight) {
+            write.lastIndex = Math.min(write.lastIndex, lastIndex());
         }
     }
 
@@ -186,21 +186,21 @@ final class ReplicatedLog {
         beforeFirst = lastIncluded;
         terms.reset(lastIncluded);
         tail.reset(index);
-        for (Issued issued : inFlight) {
-            issued.lastIndex = 0;
+        for (PendingWrite write : inFlight) {
+            write.lastIndex = 0;
         }
         commitIndex = index;
         applyingIndex = index;
         appliedIndex = Math.max(appliedIndex, index);
-        checkPointers();
+        checkIndexOrder();
     }
 
     /** Marks the entries up to {@code index} as committed and applied, because an installed snapshot includes them. */
-    void skipTo(long index) {
+    void skipToSnapshot(long index) {
         commitIndex = Math.max(commitIndex, index);
         applyingIndex = Math.max(applyingIndex, index);
         appliedIndex = Math.max(appliedIndex, index);
-        checkPointers();
+        checkIndexOrder();
     }
 
     /** Discards the entries before {@code firstIndex}, which compaction has deleted from disk. */
@@ -213,26 +213,26 @@ final class ReplicatedLog {
         terms.compactTo(index);
         tail.dropBefore(firstIndex);
         beforeFirst = compacted;
-        checkPointers();
+        checkIndexOrder();
     }
 
     /** Records that a disk batch is writing the member's term and all entries appended so far. */
-    void issued(long batch, long term) {
-        inFlight.add(new Issued(batch, lastIndex(), term));
+    void onWriteSubmitted(long batch, long term) {
+        inFlight.add(new PendingWrite(batch, lastIndex(), term));
     }
 
     /**
      * Marks the batches up to {@code batch} as durable. Returns the newest term that they wrote, or 0 if none was
      * pending.
      */
-    long persisted(long batch) {
+    long onPersisted(long batch) {
         long term = 0;
         while (!inFlight.isEmpty() && inFlight.peekFirst().batch <= batch) {
-            Issued issued = inFlight.pollFirst();
-            durableIndex = Math.max(durableIndex, issued.lastIndex);
-            term = issued.term;
+            PendingWrite write = inFlight.pollFirst();
+            durableIndex = Math.max(durableIndex, write.lastIndex);
+            term = write.term;
         }
-        checkPointers();
+        checkIndexOrder();
         return term;
     }
 
@@ -246,7 +246,7 @@ final class ReplicatedLog {
         }
         checkOrder("commit index", index, "last index", lastIndex());
         commitIndex = index;
-        checkPointers();
+        checkIndexOrder();
         return true;
     }
 
@@ -255,12 +255,12 @@ final class ReplicatedLog {
      * could still replace them (§5.3). They must also be durable on this member, or a crash could leave the state
      * machine ahead of the log.
      */
-    void handOut(long maxBytes, Outbox outbox) {
+    void applyCommitted(long maxBytes, Outbox outbox) {
         long limit = Math.min(commitIndex, durableIndex);
         while (applyingIndex < limit && applyingBytes(applyingIndex) < Math.max(1, maxBytes)) {
             long from = applyingIndex + 1;
-            if (from < tail.first()) {
-                applyingIndex = Math.min(limit, tail.first() - 1);
+            if (from < tail.firstIndex()) {
+                applyingIndex = Math.min(limit, tail.firstIndex() - 1);
                 outbox.apply(from, applyingIndex, List.of());
             } else {
                 long to = limit;
@@ -283,14 +283,14 @@ final class ReplicatedLog {
 
     /** Returns the size of the cached entries up to {@code index} that are not applied yet. */
     private long applyingBytes(long index) {
-        return tail.bytes(Math.max(appliedIndex + 1, tail.first()), index);
+        return tail.bytesInRange(Math.max(appliedIndex + 1, tail.firstIndex()), index);
     }
 
     /** Records that the state machine has applied all entries up to {@code index}. */
-    void applied(long index) {
+    void onApplied(long index) {
         if (index > appliedIndex) {
             appliedIndex = index;
-            checkPointers();
+            checkIndexOrder();
         }
     }
 

@@ -28,15 +28,15 @@ abstract sealed class Role {
      */
     abstract static sealed class Campaign extends Role {
         final TreeSet<Long> granted = new TreeSet<>();
-        final TreeSet<Long> refused = new TreeSet<>();
+        final TreeSet<Long> rejected = new TreeSet<>();
 
         private Campaign(String name) {
             super(name);
         }
 
-        void record(long voter, boolean grant) {
-            if (!granted.contains(voter) && !refused.contains(voter)) {
-                (grant ? granted : refused).add(voter);
+        void recordVote(long voter, boolean grant) {
+            if (!granted.contains(voter) && !rejected.contains(voter)) {
+                (grant ? granted : rejected).add(voter);
             }
         }
     }

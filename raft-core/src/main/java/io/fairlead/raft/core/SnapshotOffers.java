@@ -18,16 +18,16 @@ final class SnapshotOffers {
     }
 
     /** Offers the newest snapshot to a peer, or requests a newer one first. Unresponsive peers are skipped. */
-    void offer(Progress progress, long now) {
+    void offerSnapshot(Progress progress, long now) {
         SnapshotMeta snapshot = server.newestSnapshot();
-        long needed = Math.max(server.log.beforeFirst().index(), progress.unreadable);
-        if (!leadership.hasContact(progress.peer, now)) {
+        long needed = Math.max(server.log.entryBeforeFirst().index(), progress.unreadableIndex);
+        if (!leadership.hasRecentContact(progress.peer, now)) {
             progress.probeSent = true;
         } else if (snapshot == null || snapshot.lastIncluded().index() < needed) {
             progress.probeSent = true;
             if (!progress.snapshotRequested) {
                 progress.snapshotRequested = true;
-                server.outbox.snapshotNeeded(progress.peer, needed);
+                server.outbox.requestSnapshot(progress.peer, needed);
             }
         } else {
             progress.becomeSnapshot(snapshot.lastIncluded().index(), now);
@@ -41,22 +41,22 @@ final class SnapshotOffers {
             return;
         }
         if (reply.status() == InstallSnapshotReply.Status.FETCHING) {
-            progress.snapshotAlive(now);
+            progress.onSnapshotProgress(now);
         } else {
-            progress.snapshotFailed();
+            progress.onSnapshotFailed();
             progress.probeSent = true;
         }
     }
 
     /** Treats a snapshot transfer as failed if the peer has reported no progress for too long. */
-    void expire(Progress progress, long now) {
+    void expireStalledTransfer(Progress progress, long now) {
         if (progress.state() == Progress.State.SNAPSHOT
                 && now - progress.pendingSnapshotSince() > IDLE_TIMEOUTS * server.settings.electionTimeoutNanos()) {
-            progress.snapshotFailed();
+            progress.onSnapshotFailed();
         }
     }
 
-    void onAvailable() {
+    void onSnapshotAvailable() {
         for (Progress progress : leadership.peers()) {
             if (progress.snapshotRequested) {
                 progress.snapshotRequested = false;

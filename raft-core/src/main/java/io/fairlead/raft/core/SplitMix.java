@@ -31,7 +31,7 @@ public final class SplitMix {
     }
 
     /** Returns a uniformly distributed value in {@code [0, bound)}. */
-    long below(long bound) {
+    long nextBelow(long bound) {
         return Math.floorMod(next() >>> 1, bound);
     }
 

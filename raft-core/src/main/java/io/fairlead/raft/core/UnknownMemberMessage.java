@@ -9,7 +9,7 @@ public final class UnknownMemberMessage {
     private UnknownMemberMessage() {}
 
     /** Returns a message that names the unknown member, the known members and the remedy. */
-    public static String these(long memberId, Collection<Member> members) {
+    public static String format(long memberId, Collection<Member> members) {
         return "member " + Long.toUnsignedString(memberId) + " is not one of the members "
                 + members.stream()
                         .map(member -> Long.toUnsignedString(member.id()))

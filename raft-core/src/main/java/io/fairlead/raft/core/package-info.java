@@ -12,14 +12,14 @@
  * <h2>Reading order</h2>
  *
  * <ol>
- *   <li>State: {@link RaftServer}, {@link Outbox}, {@link PersistentState} and {@link RoleChanges}.
+ *   <li>State: {@link RaftServer}, {@link Outbox}, {@link PersistentState} and {@link RoleTransitions}.
  *   <li>Leader election (§5.2): {@link Elections}, {@link ElectionTimer} and {@link Quorum}.
- *   <li>Log replication (§5.3, §5.4): {@link Leadership}, {@link Replication} and {@link Progress} on the leader,
- *       {@link Following} on a follower, and {@link ReplicatedLog} on both. This completes basic Raft.
+ *   <li>Log replication (§5.3, §5.4): {@link Leadership}, {@link LogReplicator} and {@link Progress} on the leader,
+ *       {@link AppendEntriesHandler} on a follower, and {@link ReplicatedLog} on both. This completes basic Raft.
  *   <li>Membership changes (§6): {@link ConfigurationSteps} and {@link MembershipChange}.
- *   <li>Snapshots (§7): {@link SnapshotOffers} and {@link IncomingSnapshot}.
+ *   <li>Snapshots (§7): {@link SnapshotOffers} and {@link InstallSnapshotHandler}.
  *   <li>Linearizable reads (§8): {@link ReadRounds}, {@link LeaderReads} and {@link LeaderLease}.
- *   <li>Extensions: {@link LeadershipTransfer}; {@link Repair} for members that have lost data; {@link QuietLeading},
+ *   <li>Extensions: {@link LeadershipTransfer}; {@link RepairMode} for members that have lost data; {@link LeaderQuiescence},
  *       which stops the heartbeats of idle groups.
  * </ol>
  *
@@ -34,7 +34,7 @@
  *       requests are sent once the term and the vote are on disk.
  *   <li>In {@link Elections#onRequestVote}, each voter checks that it has not voted for another candidate in this term
  *       and that the candidate's log is up to date. It syncs its vote, and then responds.
- *   <li>{@link Elections#onRequestVoteReply} counts the votes. With a majority, {@link RoleChanges#becomeLeader}
+ *   <li>{@link Elections#onRequestVoteReply} counts the votes. With a majority, {@link RoleTransitions#becomeLeader}
  *       creates a {@link Leadership}, which appends a no-op entry. Committing that entry also commits all entries that
  *       the leader has from earlier terms.
  * </ol>
@@ -44,13 +44,13 @@
  * <ol>
  *   <li>{@link RaftServer#propose} receives a command. A follower forwards it to the leader, where
  *       {@link Leadership#propose} appends it to the log in memory.
- *   <li>At the end of the step, {@link Replication#send} sends the entry to the followers, and
+ *   <li>At the end of the step, {@link LogReplicator#replicateTo} sends the entry to the followers, and
  *       {@link PersistentState#persist} starts the leader's own disk write in parallel.
- *   <li>On each follower, {@link Following#onAppendEntries} checks that the preceding entry matches, and appends the
+ *   <li>On each follower, {@link AppendEntriesHandler#onAppendEntries} checks that the preceding entry matches, and appends the
  *       new one. The follower acknowledges it after the sync.
  *   <li>Acknowledgments and the leader's own sync both lead to {@link Leadership#advanceCommit}, which commits the
  *       entry once a majority has it on disk. Followers learn the commit index from the leader's next message.
- *   <li>On every member, {@link ReplicatedLog#handOut} passes the committed entry to {@link Outbox#apply}. The runtime
+ *   <li>On every member, {@link ReplicatedLog#applyCommitted} passes the committed entry to {@link Outbox#apply}. The runtime
  *       applies it and returns the result to the client.
  * </ol>
  *

@@ -72,7 +72,7 @@ public record Configuration(
     private static final int WITHOUT_SESSIONS = 4;
     private static final int WITH_SESSIONS = 8;
     /** The shared empty set. Every step checks whether sets are empty, and comparing references is faster. */
-    private static final SortedSet<Long> NOBODY = Collections.unmodifiableSortedSet(new TreeSet<>());
+    private static final SortedSet<Long> NO_IDS = Collections.unmodifiableSortedSet(new TreeSet<>());
 
     /**
      * Creates a configuration with immutable copies of the collections, and checks that every ID belongs to a member.
@@ -90,10 +90,10 @@ public record Configuration(
         List<Member> sorted = new ArrayList<>(members);
         sorted.sort(Comparator.comparingLong(Member::id));
         members = List.copyOf(sorted);
-        voters = frozen(voters);
-        outgoingVoters = frozen(outgoingVoters);
-        learners = frozen(learners);
-        learnersNext = frozen(learnersNext);
+        voters = immutableCopy(voters);
+        outgoingVoters = immutableCopy(outgoingVoters);
+        learners = immutableCopy(learners);
+        learnersNext = immutableCopy(learnersNext);
         SortedSet<Long> named = new TreeSet<>(voters);
         named.addAll(outgoingVoters);
         named.addAll(learners);
@@ -148,8 +148,8 @@ public record Configuration(
                         members, voters, outgoingVoters, learners, learnersNext, autoLeave, leaderLease, sessions);
     }
 
-    private static SortedSet<Long> frozen(SortedSet<Long> ids) {
-        return ids.isEmpty() ? NOBODY : Collections.unmodifiableSortedSet(new TreeSet<>(ids));
+    private static SortedSet<Long> immutableCopy(SortedSet<Long> ids) {
+        return ids.isEmpty() ? NO_IDS : Collections.unmodifiableSortedSet(new TreeSet<>(ids));
     }
 
     /**
@@ -170,12 +170,12 @@ public record Configuration(
 
     /** {@return whether this is a joint configuration, in which decisions need two majorities} */
     public boolean isJoint() {
-        return outgoingVoters != NOBODY;
+        return outgoingVoters != NO_IDS;
     }
 
     /** {@return whether this configuration has learners} */
     public boolean hasLearners() {
-        return learners != NOBODY;
+        return learners != NO_IDS;
     }
 
     /**
@@ -202,10 +202,10 @@ public record Configuration(
      * @param id any ID
      */
     public Optional<Member> member(long id) {
-        return Optional.ofNullable(find(id));
+        return Optional.ofNullable(findMember(id));
     }
 
-    private @Nullable Member find(long id) {
+    private @Nullable Member findMember(long id) {
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id() == id) {
                 return members.get(i);
@@ -220,7 +220,7 @@ public record Configuration(
      * @param id any ID
      */
     public int priority(long id) {
-        Member member = find(id);
+        Member member = findMember(id);
         return member == null ? 0 : member.priority();
     }
 
@@ -229,7 +229,7 @@ public record Configuration(
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(FORMAT);
-            out.writeByte(flags());
+            out.writeByte(encodeFlags());
             out.writeInt(members.size());
             for (Member member : members) {
                 out.writeLong(member.id());
@@ -289,13 +289,13 @@ public record Configuration(
                     sets.get(3),
                     (flags & AUTO_LEAVE) != 0,
                     (flags & LEADER_LEASE) != 0,
-                    sessions(flags));
+                    decodeSessionMode(flags));
         } catch (IOException e) {
             throw new IllegalArgumentException("the encoded configuration is truncated", e);
         }
     }
 
-    private int flags() {
+    private int encodeFlags() {
         int flags = (autoLeave ? AUTO_LEAVE : 0) | (leaderLease ? LEADER_LEASE : 0);
         return switch (sessions) {
             case UNKNOWN -> flags;
@@ -304,7 +304,7 @@ public record Configuration(
         };
     }
 
-    private static Sessions sessions(int flags) {
+    private static Sessions decodeSessionMode(int flags) {
         if ((flags & WITH_SESSIONS) != 0) {
             return Sessions.KEPT;
         }

@@ -19,7 +19,7 @@ final class AdminRequests {
     private final long groupId;
     private final Worker notifier;
     private final TreeMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
-    private final List<Runnable> answers = new ArrayList<>();
+    private final List<Runnable> completions = new ArrayList<>();
     private long lastChangeId;
 
     AdminRequests(long groupId, Worker notifier) {
@@ -35,20 +35,20 @@ final class AdminRequests {
     }
 
     /** Records the outcome of a membership change or leadership transfer, for delivery at the end of the step. */
-    void ended(long changeId, Refusal refusal, String why, long leader) {
+    void onChangeEnded(long changeId, Refusal refusal, String reason, long leader) {
         CompletableFuture<Void> done = waiting.remove(changeId);
         if (done == null) {
             return;
         }
         if (refusal == Refusal.NONE) {
-            answers.add(() -> done.complete(null));
+            completions.add(() -> done.complete(null));
         } else {
-            String message = "group " + groupId + " did not make the requested change: " + why;
-            fail(done, new NotAcceptedException(refusal, leader, message + hint(refusal, leader)));
+            String message = "group " + groupId + " did not make the requested change: " + reason;
+            fail(done, new NotAcceptedException(refusal, leader, message + leaderHint(refusal, leader)));
         }
     }
 
-    private static String hint(Refusal refusal, long leader) {
+    private static String leaderHint(Refusal refusal, long leader) {
         if (refusal != Refusal.NOT_LEADER) {
             return "";
         }
@@ -56,10 +56,10 @@ final class AdminRequests {
     }
 
     /** Completes the futures of all finished requests. Call it after the new state has been published. */
-    void answer() {
-        if (!answers.isEmpty()) {
-            answers.forEach(notifier::execute);
-            answers.clear();
+    void completeFinished() {
+        if (!completions.isEmpty()) {
+            completions.forEach(notifier::execute);
+            completions.clear();
         }
     }
 
@@ -67,10 +67,10 @@ final class AdminRequests {
     void failAll(RaftException failure) {
         waiting.values().forEach(done -> fail(done, failure));
         waiting.clear();
-        answer();
+        completeFinished();
     }
 
     private void fail(CompletableFuture<Void> done, RaftException failure) {
-        answers.add(() -> done.completeExceptionally(failure));
+        completions.add(() -> done.completeExceptionally(failure));
     }
 }

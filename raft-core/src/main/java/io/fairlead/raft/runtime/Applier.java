@@ -3,7 +3,7 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftException.Effect;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -48,7 +48,7 @@ final class Applier<R> {
     private final SnapshotStore snapshots;
     private final PendingProposals<R> pending;
     private final PublishedState published;
-    private final Reports reports;
+    private final Listener reports;
     private final FailureHandler failures;
     private final Clock clock;
     private final Listeners listeners;
@@ -57,9 +57,9 @@ final class Applier<R> {
     private final PriorityQueue<WaitingReads> waitingReads =
             new PriorityQueue<>(Comparator.comparingLong(WaitingReads::index).thenComparingLong(WaitingReads::number));
     private final List<Consumer<@Nullable RaftException>> readers = new ArrayList<>();
-    private long waitingNumber;
+    private long nextReadNumber;
     private boolean stopped;
-    private boolean answering;
+    private boolean runningCallbacks;
 
     private EntryId applied;
     private ConfigurationAt configuration;
@@ -75,18 +75,18 @@ final class Applier<R> {
     private final List<ConfigurationAt> configurations = new ArrayList<>();
 
     /** Receives the applier's progress reports for the loop. <b>Threads:</b> called on the applier's worker. */
-    interface Reports {
+    interface Listener {
         /** Reports that all entries up to {@code index} are applied, and which configurations the batch contained. */
-        void applied(EntryId index, long durableIndex, List<ConfigurationAt> configurations);
+        void onApplied(EntryId index, long durableIndex, List<ConfigurationAt> configurations);
 
         /** Reports that the state machine now includes all entries of the snapshot. */
-        void restored(SnapshotMeta snapshot);
+        void onSnapshotRestored(SnapshotMeta snapshot);
 
         /** Passes on a point-in-time view of the state for writing. {@code draft} has no size or checksum yet. */
-        void frozen(SnapshotMeta draft, StateMachine.Snapshot state);
+        void onSnapshotCaptured(SnapshotMeta draft, StateMachine.Snapshot state);
 
         /** Reports that a requested snapshot cannot be taken now. */
-        void notWritten(IOException cause);
+        void onSnapshotWriteFailed(IOException cause);
     }
 
     private record WaitingReads(long index, long number, ReadBatch reads) {}
@@ -111,7 +111,7 @@ final class Applier<R> {
             EntryId replayedFrom,
             ConfigurationAt configuration,
             Worker worker,
-            Reports reports,
+            Listener reports,
             FailureHandler failures,
             Clock clock,
             Listeners listeners) {
@@ -142,20 +142,20 @@ final class Applier<R> {
     }
 
     /** Returns whether the current thread is inside a proposal callback that this applier invoked. */
-    boolean isAnsweringCaller() {
-        return answering && worker.isCurrent();
+    boolean isInProposalCallback() {
+        return runningCallbacks && worker.isCurrent();
     }
 
     /** Runs a read of the state machine: immediately on the applier's thread, otherwise between two batches. */
     void read(Consumer<@Nullable RaftException> reader) {
         if (worker.isCurrent()) {
-            reader.accept(stopped ? hasStopped() : null);
+            reader.accept(stopped ? stoppedException() : null);
         } else {
             offer(new ApplierTask.Read(reader));
         }
     }
 
-    private GroupStoppedException hasStopped() {
+    private GroupStoppedException stoppedException() {
         return new GroupStoppedException("group " + groupId + " has stopped", Effect.NONE);
     }
 
@@ -164,20 +164,20 @@ final class Applier<R> {
         for (int i = 0; i < tasks.size(); i++) {
             ApplierTask task = tasks.get(i);
             if (task instanceof ApplierTask.Close close) {
-                attempt(this::applyCollected);
+                runOrStopGroup(this::applyBatch);
                 close(close.done());
             } else if (task instanceof ApplierTask.Read read) {
                 readers.add(read.reader());
             } else {
-                attempt(() -> handle(task));
+                runOrStopGroup(() -> handle(task));
             }
         }
-        attempt(() -> {
-            applyCollected();
+        runOrStopGroup(() -> {
+            applyBatch();
             releaseReads();
         });
         if (!readers.isEmpty()) {
-            readers.forEach(reader -> reader.accept(stopped ? hasStopped() : null));
+            readers.forEach(reader -> reader.accept(stopped ? stoppedException() : null));
             readers.clear();
         }
     }
@@ -187,7 +187,7 @@ final class Applier<R> {
     }
 
     @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
-    private void attempt(Work work) {
+    private void runOrStopGroup(Work work) {
         if (!stopped) {
             try {
                 work.run();
@@ -199,26 +199,26 @@ final class Applier<R> {
 
     private void handle(ApplierTask task) throws IOException {
         if (task instanceof ApplierTask.Apply apply) {
-            collect(apply);
-        } else if (task instanceof ApplierTask.Release release) {
+            addToBatch(apply);
+        } else if (task instanceof ApplierTask.ReleaseReads release) {
             // Reads complete after the batch, so that a read does not split a batch of writes.
-            waitingReads.add(new WaitingReads(release.index(), waitingNumber++, release.reads()));
+            waitingReads.add(new WaitingReads(release.index(), nextReadNumber++, release.reads()));
         } else if (task instanceof ApplierTask.Restore restore) {
-            applyCollected();
+            applyBatch();
             restore(restore.snapshot());
         } else if (task instanceof ApplierTask.TakeSnapshot take) {
-            applyCollected();
-            freeze(take.snapshotId());
+            applyBatch();
+            captureSnapshot(take.snapshotId());
         }
     }
 
     private void stop(Throwable cause) {
         stopped = true;
         batch.fail(cause);
-        failures.failed("the state machine could not apply the entries after " + applied, cause);
+        failures.onFatalError("the state machine could not apply the entries after " + applied, cause);
     }
 
-    private void close(Completion done) {
+    private void close(CompletionCallback done) {
         stopped = true;
         @Nullable Throwable error = null;
         try {
@@ -226,14 +226,14 @@ final class Applier<R> {
         } catch (RuntimeException e) {
             error = e;
         }
-        done.completed(error);
+        done.onComplete(error);
     }
 
-    private void collect(ApplierTask.Apply apply) throws IOException {
-        List<Entry> given = apply.entries();
-        if (!given.isEmpty()) {
-            for (int i = 0; i < given.size(); i++) {
-                collect(given.get(i), apply.committedNanos());
+    private void addToBatch(ApplierTask.Apply apply) throws IOException {
+        List<Entry> cachedEntries = apply.entries();
+        if (!cachedEntries.isEmpty()) {
+            for (int i = 0; i < cachedEntries.size(); i++) {
+                addToBatch(cachedEntries.get(i), apply.committedNanos());
             }
             return;
         }
@@ -244,13 +244,13 @@ final class Applier<R> {
                 throw new IOException("committed entry " + next + " is not in the log");
             }
             for (Entry entry : read) {
-                collect(entry, apply.committedNanos());
+                addToBatch(entry, apply.committedNanos());
             }
             next = collectedIndex + 1;
         }
     }
 
-    private void collect(Entry entry, long committedNanos) {
+    private void addToBatch(Entry entry, long committedNanos) {
         long index = entry.index();
         if (index <= collectedIndex) {
             return; // An installed snapshot already includes this entry.
@@ -264,7 +264,7 @@ final class Applier<R> {
         collectedTerm = entry.term();
         collectedIndex = index;
         if (index <= applied.index()) {
-            seenAgain(entry);
+            skipAppliedEntry(entry);
             return;
         }
         if (entry.kind() == EntryKind.COMMAND) {
@@ -277,7 +277,7 @@ final class Applier<R> {
             configurations.add(new ConfigurationAt(entry.id(), Configuration.decode(entry.payload())));
         }
         if (batch.isFull()) {
-            applyCollected();
+            applyBatch();
         }
     }
 
@@ -285,7 +285,7 @@ final class Applier<R> {
      * Skips an entry that the state machine applied before the log was lost, because applying it again would repeat its
      * effect. Only its term and configuration are recorded.
      */
-    private void seenAgain(Entry entry) {
+    private void skipAppliedEntry(Entry entry) {
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configuration = new ConfigurationAt(entry.id(), Configuration.decode(entry.payload()));
         }
@@ -294,12 +294,12 @@ final class Applier<R> {
         }
     }
 
-    private void applyCollected() {
+    private void applyBatch() {
         if (collectedIndex <= applied.index()) {
             return;
         }
         int count = batch.size();
-        long begun = clock.nanoTime();
+        long startNanos = clock.nanoTime();
         batch.apply(stateMachine);
         applied = new EntryId(collectedTerm, collectedIndex);
         published.publishApplied(applied.index());
@@ -308,9 +308,9 @@ final class Applier<R> {
         }
         // Callers get their results only after the whole batch is applied and its index is published. Otherwise a
         // caller could read from this member and miss its own write (linearizability, §8).
-        answering = true;
-        batch.answer(begun);
-        answering = false;
+        runningCallbacks = true;
+        batch.completeProposals(startNanos);
+        runningCallbacks = false;
         uncheckedBytes += batch.bytes();
         if (applied.index() - durableCheckedAt >= ENTRIES_BETWEEN_DURABLE_CHECKS
                 || uncheckedBytes >= BYTES_BETWEEN_DURABLE_CHECKS) {
@@ -319,10 +319,10 @@ final class Applier<R> {
             durableIndex = stateMachine.durableIndex();
         }
         if (count > 0) {
-            long took = clock.nanoTime() - begun;
-            listeners.tell(listener -> listener.onApplied(count, took));
+            long elapsedNanos = clock.nanoTime() - startNanos;
+            listeners.notifyListeners(listener -> listener.onApplied(count, elapsedNanos));
         }
-        reports.applied(applied, durableIndex, List.copyOf(configurations));
+        reports.onApplied(applied, durableIndex, List.copyOf(configurations));
         batch.clear();
         configurations.clear();
     }
@@ -334,7 +334,7 @@ final class Applier<R> {
     private void releaseReads() {
         WaitingReads next;
         while ((next = waitingReads.peek()) != null
-                && (next.index() <= applied.index() || next.reads().isAnswered())) {
+                && (next.index() <= applied.index() || next.reads().isDone())) {
             waitingReads.poll();
             next.reads().complete(applied.index());
         }
@@ -361,14 +361,14 @@ final class Applier<R> {
         durableIndex = stateMachine.durableIndex();
         durableCheckedAt = applied.index();
         published.publishApplied(applied.index());
-        reports.restored(snapshot);
+        reports.onSnapshotRestored(snapshot);
     }
 
-    private void freeze(long snapshotId) {
+    private void captureSnapshot(long snapshotId) {
         // A snapshot must record the term and configuration at its last entry (§7). Both are unknown until the replay
         // reaches that entry, and a wrong term would break the receiver's AppendEntries consistency check.
         if (collectedIndex < applied.index()) {
-            reports.notWritten(new IOException(
+            reports.onSnapshotWriteFailed(new IOException(
                     "the log is still being resynchronized up to the state machine's" + " applied index"));
             return;
         }
@@ -379,6 +379,6 @@ final class Applier<R> {
                 configuration.id().index(),
                 0,
                 0);
-        reports.frozen(draft, stateMachine.snapshotAt(applied.index()));
+        reports.onSnapshotCaptured(draft, stateMachine.snapshotAt(applied.index()));
     }
 }

@@ -18,7 +18,7 @@ sealed interface ApplierTask {
     record Apply(long from, long to, List<Entry> entries, long committedNanos) implements ApplierTask {}
 
     /** Completes a batch of reads as soon as {@code index} is applied. */
-    record Release(long index, ReadBatch reads) implements ApplierTask {}
+    record ReleaseReads(long index, ReadBatch reads) implements ApplierTask {}
 
     /** Reads the state machine between two batches. The reader receives null, or an error if the group has stopped. */
     record Read(Consumer<@Nullable RaftException> reader) implements ApplierTask {}
@@ -30,5 +30,5 @@ sealed interface ApplierTask {
     record TakeSnapshot(long snapshotId) implements ApplierTask {}
 
     /** Closes the state machine. */
-    record Close(Completion done) implements ApplierTask {}
+    record Close(CompletionCallback done) implements ApplierTask {}
 }

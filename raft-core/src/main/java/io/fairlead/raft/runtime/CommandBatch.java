@@ -66,7 +66,7 @@ final class CommandBatch<R> {
 
     /** Applies all commands of the batch to the state machine. */
     void apply(StateMachine<R> stateMachine) {
-        results.expect(entries.size());
+        results.resetForBatch(entries.size());
         if (!entries.isEmpty()) {
             applyAll(stateMachine);
         }
@@ -77,7 +77,7 @@ final class CommandBatch<R> {
         try {
             stateMachine.applyAll(commands, results);
         } catch (RuntimeException | Error e) {
-            Entry failed = entries.get(commands.lastLookedAt);
+            Entry failed = entries.get(commands.lastAccessed);
             // Attach the details as a suppressed exception, so that the application still gets its own exception type.
             e.addSuppressed(new GroupStoppedException(
                     "the state machine failed at entry " + failed.index() + " of term " + failed.term()
@@ -93,9 +93,9 @@ final class CommandBatch<R> {
     /**
      * Delivers the results to the waiting callers. The effects of the batch must already be visible.
      *
-     * @param begun the time at which the state machine started to apply the batch
+     * @param startNanos the time at which the state machine started to apply the batch
      */
-    void answer(long begun) {
+    void completeProposals(long startNanos) {
         long appliedNanos = clock.nanoTime();
         for (int i = 0; i < proposals.size(); i++) {
             Proposal<R> proposal = proposals.get(i);
@@ -106,21 +106,21 @@ final class CommandBatch<R> {
                 } catch (RuntimeException e) {
                     log.warn("proposal callback failed: group={}", groupId, e);
                 }
-                if (proposal.isTimed()) {
-                    tellTimes(proposal, begun, appliedNanos);
+                if (proposal.isSampledForLatency()) {
+                    reportLatencies(proposal, startNanos, appliedNanos);
                 }
             }
         }
     }
 
-    private void tellTimes(Proposal<R> proposal, long begun, long appliedNanos) {
+    private void reportLatencies(Proposal<R> proposal, long startNanos, long appliedNanos) {
         ProposalTimes times = new ProposalTimes(
                 proposal.submittedNanos - proposal.proposedNanos,
                 proposal.committedNanos - proposal.submittedNanos,
-                begun - proposal.committedNanos,
-                appliedNanos - begun,
+                startNanos - proposal.committedNanos,
+                appliedNanos - startNanos,
                 clock.nanoTime() - appliedNanos);
-        listeners.tell(listener -> listener.onProposalTimed(times));
+        listeners.notifyListeners(listener -> listener.onProposalTimed(times));
     }
 
     /** Fails the batch's proposals with an unknown outcome, because the group stopped while applying them. */
@@ -135,7 +135,8 @@ final class CommandBatch<R> {
     private void fail(Proposal<R> proposal, Throwable cause) {
         try {
             proposal.callback.onFailed(new GroupStoppedException(
-                    "group " + groupId + " stopped while the command was being applied: " + GroupLoop.inWords(cause),
+                    "group " + groupId + " stopped while the command was being applied: "
+                            + GroupLoop.describeCause(cause),
                     Effect.UNKNOWN,
                     cause));
         } catch (RuntimeException e) {
@@ -162,7 +163,7 @@ final class CommandBatch<R> {
          * The position of the command that was accessed last. If the state machine throws, the error names this
          * command.
          */
-        private int lastLookedAt;
+        private int lastAccessed;
 
         Commands(List<Entry> entries, List<? extends @Nullable Object> proposals) {
             this.entries = entries;
@@ -171,7 +172,7 @@ final class CommandBatch<R> {
 
         @Override
         public Command get(int position) {
-            lastLookedAt = position;
+            lastAccessed = position;
             return new Command(entries.get(position), proposals.get(position) != null);
         }
 
@@ -190,7 +191,7 @@ final class CommandBatch<R> {
         private @Nullable Object[] results = new @Nullable Object[16];
         private int size;
 
-        void expect(int commands) {
+        void resetForBatch(int commands) {
             if (commands > results.length) {
                 results = new @Nullable Object[Math.max(commands, 2 * results.length)];
             }

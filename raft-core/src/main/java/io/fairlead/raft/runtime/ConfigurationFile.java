@@ -1,39 +1,39 @@
 package io.fairlead.raft.runtime;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Configuration.Sessions;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.spi.Disk;
-import io.fairlead.raft.storage.ReplacedFile;
+import io.fairlead.raft.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
  * Stores a group's configuration in a file outside the log. There are two such files. The file for the
- * {@linkplain #ofBeginning start of the log} holds the initial configuration, and later the one at the compaction
- * point, so that the members are still known after compaction. The file for the {@linkplain #ofEnd end of the log}
- * holds the {@linkplain NewestConfiguration newest} configuration.
+ * {@linkplain #forLogStart start of the log} holds the initial configuration, and later the one at the compaction
+ * point, so that the members are still known after compaction. The file for the {@linkplain #forLogEnd end of the log}
+ * holds the {@linkplain NewestConfigurationStore newest} configuration.
  *
- * <p>The body of the {@link ReplacedFile} is {@code term u64 | index u64 | encoded configuration}, big-endian.
+ * <p>The body of the {@link AtomicFile} is {@code term u64 | index u64 | encoded configuration}, big-endian.
  *
  * <p><b>Threads:</b> one at a time.
  */
 final class ConfigurationFile {
     private static final int MAGIC = 0x464C4346; // "FLCF" in ASCII.
 
-    private final ReplacedFile file;
+    private final AtomicFile file;
     private final Sessions sessions;
 
     private ConfigurationFile(Disk disk, String directory, String name, Sessions sessions) {
-        this.file = new ReplacedFile(disk, directory, name, MAGIC);
+        this.file = new AtomicFile(disk, directory, name, MAGIC);
         this.sessions = sessions;
     }
 
     /** Returns the file for the configuration at the start of the log. Writes keep the session mode unchanged. */
-    static ConfigurationFile ofBeginning(Disk disk, String directory) {
-        return ofBeginning(disk, directory, Sessions.UNKNOWN);
+    static ConfigurationFile forLogStart(Disk disk, String directory) {
+        return forLogStart(disk, directory, Sessions.UNKNOWN);
     }
 
     /**
@@ -41,11 +41,11 @@ final class ConfigurationFile {
      *
      * @param sessions the session mode to store with every configuration, even if the log does not record it
      */
-    static ConfigurationFile ofBeginning(Disk disk, String directory, Sessions sessions) {
+    static ConfigurationFile forLogStart(Disk disk, String directory, Sessions sessions) {
         return new ConfigurationFile(disk, directory, "configuration", sessions);
     }
 
-    static ConfigurationFile ofEnd(Disk disk, String directory) {
+    static ConfigurationFile forLogEnd(Disk disk, String directory) {
         return new ConfigurationFile(disk, directory, "configuration.newest", Sessions.UNKNOWN);
     }
 
@@ -62,8 +62,8 @@ final class ConfigurationFile {
 
     /** Replaces the stored configuration. The change is durable when this method returns. */
     void write(ConfigurationAt configuration) throws IOException {
-        Configuration noted = configuration.configuration();
-        byte[] encoded = (sessions == Sessions.UNKNOWN ? noted : noted.with(sessions)).encode();
+        Configuration original = configuration.configuration();
+        byte[] encoded = (sessions == Sessions.UNKNOWN ? original : original.with(sessions)).encode();
         ByteBuffer body = ByteBuffer.allocate(2 * Long.BYTES + encoded.length);
         body.putLong(configuration.id().term())
                 .putLong(configuration.id().index())

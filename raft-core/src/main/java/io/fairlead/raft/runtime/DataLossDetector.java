@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class DataLossDetector {
     private static final Logger log = LoggerFactory.getLogger(DataLossDetector.class);
 
-    private final GroupParts<?> parts;
+    private final GroupContext<?> parts;
     private final long memberId;
     private final Configuration configuration;
     private Standing standing = Standing.WHOLE;
@@ -28,7 +28,7 @@ final class DataLossDetector {
      *
      * @param configuration the newest known configuration
      */
-    DataLossDetector(GroupParts<?> parts, Configuration configuration) {
+    DataLossDetector(GroupContext<?> parts, Configuration configuration) {
         this.parts = parts;
         this.memberId = parts.host().memberId();
         this.configuration = configuration;
@@ -40,8 +40,8 @@ final class DataLossDetector {
     }
 
     /** Records that the member started with an empty disk. It is either new, or its disk was replaced. */
-    void newcomer() throws IOException {
-        standing = isAlone() ? Standing.WHOLE : Standing.UNPROVEN;
+    void recordEmptyDisk() throws IOException {
+        standing = isSoleVoter() ? Standing.WHOLE : Standing.UNPROVEN;
         parts.standing().write(standing, "began with an empty disk");
     }
 
@@ -51,43 +51,43 @@ final class DataLossDetector {
      * @param empty whether the log is empty although the member has run before
      * @throws GroupStoppedException if data was lost and there is no other voter to restore it from
      */
-    void lookAtLog(boolean empty) throws IOException {
-        Optional<Standing> noted = parts.standing().read();
-        standing = noted.orElse(Standing.WHOLE);
-        if (noted.isPresent() && standing != Standing.WHOLE) {
+    void checkLog(boolean empty) throws IOException {
+        Optional<Standing> stored = parts.standing().read();
+        standing = stored.orElse(Standing.WHOLE);
+        if (stored.isPresent() && standing != Standing.WHOLE) {
             log.warn(
                     "member is still in repair mode: group={} member={} standing={}",
                     parts.groupId(),
                     memberId,
                     standing);
         }
-        Damage damage = parts.log().recovered().damage();
-        if (damage != null) {
-            found(damage.hardStateInDoubt() ? Standing.IN_DOUBT : Standing.REFILLING, damage.what());
+        Damage corruption = parts.log().recovered().damage();
+        if (corruption != null) {
+            enterRepairMode(corruption.hardStateInDoubt() ? Standing.IN_DOUBT : Standing.REFILLING, corruption.what());
             parts.log().beginRepair();
-        } else if (empty && noted.isEmpty()) {
-            lost("its log is missing: no entry, term or vote is present");
+        } else if (empty && stored.isEmpty()) {
+            recordDataLoss("its log is missing: no entry, term or vote is present");
         }
     }
 
     /** Records a data loss that the log's own checks cannot detect, such as a missing log or snapshot. */
-    void lost(String what) throws IOException {
+    void recordDataLoss(String description) throws IOException {
         if (!standing.hasLost()) {
-            found(Standing.IN_DOUBT, what);
-            parts.standing().write(standing, what);
+            enterRepairMode(Standing.IN_DOUBT, description);
+            parts.standing().write(standing, description);
         }
     }
 
-    private boolean isAlone() {
+    private boolean isSoleVoter() {
         return configuration.voters().size() == 1 && configuration.isVoter(memberId) && !configuration.isJoint();
     }
 
-    private void found(Standing loss, String what) {
-        if (isAlone()) {
+    private void enterRepairMode(Standing loss, String description) {
+        if (isSoleVoter()) {
             throw new GroupStoppedException(
                     "member " + Long.toHexString(memberId) + " is the only voter of group "
                             + parts.groupId()
-                            + ", so no other member can restore the data that it lost: " + what + ". Nothing was"
+                            + ", so no other member can restore the data that it lost: " + description + ". Nothing was"
                             + " changed. Restore the"
                             + " whole data directory from a backup, or move it aside and start again with an empty one",
                     Effect.NONE);
@@ -99,6 +99,6 @@ final class DataLossDetector {
                 parts.groupId(),
                 memberId,
                 standing,
-                what);
+                description);
     }
 }

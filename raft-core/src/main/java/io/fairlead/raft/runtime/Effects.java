@@ -7,7 +7,7 @@ import io.fairlead.raft.RaftStatus.Role;
 import io.fairlead.raft.core.Outbox;
 import io.fairlead.raft.core.PersistBatch;
 import io.fairlead.raft.core.RaftServer;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.core.ServerSettings;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
@@ -33,36 +33,36 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> the loop calls the {@link Outbox} methods. Reports arrive on other workers, and are only queued
  * there.
  */
-final class Effects<R> implements Outbox, Applier.Reports {
+final class Effects<R> implements Outbox, Applier.Listener {
     private static final Logger log = LoggerFactory.getLogger(Effects.class);
 
     private static final long MAX_APPLY_BYTES = 64L << 20;
     private static final long PEER_LINGER_NANOS = 10_000_000_000L;
 
-    private final GroupParts<R> parts;
-    private final HostParts host;
+    private final GroupContext<R> parts;
+    private final HostContext host;
     private final long groupId;
     private final Inbox inbox;
-    private final Events events;
+    private final EventDispatcher events;
     private final PublishedState published;
-    private final Proposals<R> proposals;
-    private final Reads reads;
-    private final LeaderRequests questions;
-    private final AdminRequests changes;
+    private final ProposalTracker<R> proposals;
+    private final ReadTracker reads;
+    private final LeaderRequests leaderRequests;
+    private final AdminRequests adminRequests;
     private final Applier<R> applier;
     private final LogWriter logWriter;
-    private final SnapshotTraffic snapshots;
+    private final SnapshotCoordinator snapshots;
     private final RaftServer server;
-    private final Findings findings;
-    private final PendingRequests<R> callers;
-    private final DiskWatch disk;
+    private final LeaderDiagnostics diagnostics;
+    private final PendingRequests<R> pendingRequests;
+    private final DiskDelayMonitor diskMonitor;
     private Configuration committed;
 
     Effects(
-            GroupParts<R> parts,
+            GroupContext<R> parts,
             Recovery recovery,
             Inbox inbox,
-            Events events,
+            EventDispatcher events,
             PublishedState published,
             PendingProposals<R> pending,
             AtomicInteger pendingReads,
@@ -90,9 +90,9 @@ final class Effects<R> implements Outbox, Applier.Reports {
                 inbox,
                 host.clock(),
                 events);
-        this.proposals = new Proposals<>(
+        this.proposals = new ProposalTracker<>(
                 groupId, source, pending, workers.notifier(), recovery.applied().term());
-        this.reads = new Reads(
+        this.reads = new ReadTracker(
                 groupId,
                 host.config().requestTimeout().toNanos(),
                 pendingReads,
@@ -100,33 +100,34 @@ final class Effects<R> implements Outbox, Applier.Reports {
                 published::appliedIndex,
                 workers.notifier(),
                 parts.random().nextId() >>> 1);
-        this.questions = new LeaderRequests(parts, inbox, source);
-        this.changes = new AdminRequests(groupId, workers.notifier());
+        this.leaderRequests = new LeaderRequests(parts, inbox, source);
+        this.adminRequests = new AdminRequests(groupId, workers.notifier());
         this.logWriter = new LogWriter(
                 groupId,
                 parts.log(),
                 host.transport(),
                 workers,
                 new InlineSyncPolicy(
-                        host.loopWaits(), host.config().electionTimeout().toNanos()),
+                        host.inlineSyncActive(), host.config().electionTimeout().toNanos()),
                 host.config().segmentBytes(),
                 batch -> inbox.offerPersisted(now -> onPersisted(batch, now)),
                 inbox,
                 host.clock(),
                 events,
-                new Notes(),
+                new MetadataFiles(),
                 recovery.restored().standing() == Standing.WHOLE);
-        this.snapshots =
-                new SnapshotTraffic(parts, recovery, inbox, events, published, proposals, applier::offer, this::server);
+        this.snapshots = new SnapshotCoordinator(
+                parts, recovery, inbox, events, published, proposals, applier::offer, this::server);
         this.server = new RaftServer(
                 settings(host.memberId(), host.config()),
                 recovery.restored(),
                 parts.random().nextId(),
                 host.clock().nanoTime(),
                 this);
-        this.findings = new Findings(server, host.transport(), host.memberId());
-        this.callers = new PendingRequests<>(host.config(), server, findings, proposals, reads, questions);
-        this.disk = new DiskWatch(
+        this.diagnostics = new LeaderDiagnostics(server, host.transport(), host.memberId());
+        this.pendingRequests =
+                new PendingRequests<>(host.config(), server, diagnostics, proposals, reads, leaderRequests);
+        this.diskMonitor = new DiskDelayMonitor(
                 Math.max(1_000_000, host.config().electionTimeout().toNanos() / 4), this::onDiskDelayed);
         this.committed = server.configuration();
     }
@@ -145,36 +146,36 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     /** Returns the diagnostics that explain a missing or slow leader. */
-    Findings findings() {
-        return findings;
+    LeaderDiagnostics diagnostics() {
+        return diagnostics;
     }
 
     RaftServer server() {
         return server;
     }
 
-    PendingRequests<R> callers() {
-        return callers;
+    PendingRequests<R> pendingRequests() {
+        return pendingRequests;
     }
 
-    Reads reads() {
+    ReadTracker reads() {
         return reads;
     }
 
-    LeaderRequests questions() {
-        return questions;
+    LeaderRequests leaderRequests() {
+        return leaderRequests;
     }
 
-    AdminRequests changes() {
-        return changes;
+    AdminRequests adminRequests() {
+        return adminRequests;
     }
 
-    SnapshotTraffic snapshots() {
+    SnapshotCoordinator snapshots() {
         return snapshots;
     }
 
-    DiskWatch disk() {
-        return disk;
+    DiskDelayMonitor diskMonitor() {
+        return diskMonitor;
     }
 
     Applier<R> applier() {
@@ -186,16 +187,16 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     /** Registers the peers and publishes the initial state. This is the first task that the group's loop runs. */
-    void begin(long now) {
+    void start(long now) {
         host.peers().add(groupId, server.configuration());
         published.publish(server.configuration());
-        events.begins(
+        events.onStarted(
                 Role.valueOf(server.role()),
                 server.term(),
                 server.configuration(),
                 server.configurationId().index(),
                 server.configurationId().index() <= server.commitIndex());
-        snapshots.begin(now);
+        snapshots.start(now);
     }
 
     @Override
@@ -209,44 +210,44 @@ final class Effects<R> implements Outbox, Applier.Reports {
 
     @Override
     public void persist(PersistBatch batch) {
-        disk.onWriting(batch.number(), host.clock().nanoTime());
+        diskMonitor.onWriteQueued(batch.number(), host.clock().nanoTime());
         logWriter.offer(batch, host.config().loopWaitsForDisk() || isSoleVoter());
     }
 
     private boolean isSoleVoter() {
         Configuration configuration = server.configuration();
-        return server.leads() && configuration.voters().size() == 1 && !configuration.isJoint();
+        return server.isLeader() && configuration.voters().size() == 1 && !configuration.isJoint();
     }
 
     private void onDiskDelayed(long nanos, long now) {
         server.onDiskDelay(nanos, now);
-        events.diskDelayed(nanos);
+        events.onDiskDelayed(nanos);
     }
 
     private void onPersisted(long batch, long now) {
-        disk.onWritten(batch, now);
+        diskMonitor.onWriteSynced(batch, now);
         server.onPersisted(batch, now);
     }
 
     @Override
-    public void repaired(String why) {
-        events.repaired(why);
+    public void onRepairFinished(String reason) {
+        events.onRepaired(reason);
     }
 
     @Override
-    public void foundersAwaited(SortedSet<Long> silent) {
-        events.foundersAwaited(silent);
+    public void onBootstrapWaiting(SortedSet<Long> unresponsive) {
+        events.logMissingInitialMembers(unresponsive);
     }
 
     @Override
-    public void founderDiffers(long member, String why) {
-        events.founderDiffers(member, why);
+    public void onBootstrapMismatch(long member, String reason) {
+        events.logBootstrapMismatch(member, reason);
     }
 
     @Override
-    public void removed(long leader) {
+    public void onRemovedFromGroup(long leader) {
         if (host.config().stopsWhenRemoved()) {
-            inbox.endBecause(GroupStoppedException.becauseRemoved(
+            inbox.stopGroup(GroupStoppedException.becauseRemoved(
                     "member " + host.memberId() + " was removed from group " + groupId
                             + (leader == 0 ? "" : ", as reported by the leader, member " + leader)
                             + ": to use it again, add it to the group and reopen the group"));
@@ -254,9 +255,9 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     /** Updates the repair markers and the newest-configuration file for the log writer. */
-    private final class Notes implements LogWriter.Notes {
+    private final class MetadataFiles implements LogWriter.MetadataStore {
         @Override
-        public void forgetLosses() throws IOException {
+        public void clearRepairMarkers() throws IOException {
             parts.standing().delete();
             if (parts.log().recovered().damage() != null) {
                 parts.log().endRepair();
@@ -264,8 +265,8 @@ final class Effects<R> implements Outbox, Applier.Reports {
         }
 
         @Override
-        public void holds(ConfigurationAt newest) throws IOException {
-            parts.newestConfiguration().holds(newest);
+        public void recordNewestConfiguration(ConfigurationAt newest) throws IOException {
+            parts.newestConfiguration().storeIfNewer(newest);
         }
     }
 
@@ -275,7 +276,7 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     @Override
-    public void applied(EntryId applied, long durable, List<ConfigurationAt> configurations) {
+    public void onApplied(EntryId applied, long durable, List<ConfigurationAt> configurations) {
         inbox.offerApplied(now -> {
             server.onApplied(applied.index(), now);
             proposals.onApplied(applied.term());
@@ -307,47 +308,47 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     @Override
-    public void readReady(long readId, long index) {
-        reads.ready(readId, index);
+    public void onReadReady(long readId, long index) {
+        reads.onReadIndex(readId, index);
     }
 
     @Override
-    public void readRefused(long readId, Refusal refusal) {
-        reads.refused(readId, refusal);
+    public void onReadRejected(long readId, Refusal refusal) {
+        reads.onRejected(readId, refusal);
     }
 
     @Override
-    public void proposalRefused(long source, long sequence, Refusal refusal) {
-        proposals.refused(source, sequence, refusal, server.leader());
+    public void onProposalRejected(long source, long sequence, Refusal refusal) {
+        proposals.onRejected(source, sequence, refusal, server.leader());
     }
 
     @Override
-    public void roleChanged(String role, long term, long leader, String why) {
-        callers.onLeaderChanged();
-        events.roleChanged(Role.valueOf(role), term, leader, why);
+    public void onRoleChanged(String role, long term, long leader, String reason) {
+        pendingRequests.onLeaderChanged();
+        events.onRoleChanged(Role.valueOf(role), term, leader, reason);
     }
 
     @Override
-    public void configurationChanged(Configuration configuration, EntryId at, boolean isCommitted) {
-        checkSessions(configuration);
+    public void onConfigurationChanged(Configuration configuration, EntryId at, boolean isCommitted) {
+        checkSessionMode(configuration);
         host.peers().add(groupId, configuration);
         published.publish(configuration);
         if (isCommitted && !configuration.isJoint()) {
             for (Member member : committed.members()) {
                 if (!configuration.contains(member.id()) && member.id() != host.memberId()) {
-                    forgetLater(member.id());
+                    schedulePeerRemoval(member.id());
                 }
             }
             committed = configuration;
         }
-        events.configurationChanged(configuration, at, isCommitted);
+        events.onConfigurationChanged(configuration, at, isCommitted);
     }
 
     /**
      * Stops the group if this member and the others disagree on whether sessions are enabled. Sessions add a header to
      * every command, so this member would misinterpret the commands.
      */
-    private void checkSessions(Configuration configuration) {
+    private void checkSessionMode(Configuration configuration) {
         if (!configuration.sessions().agreesWith(parts.sessions())) {
             throw new GroupStoppedException(
                     "group " + groupId + " runs " + configuration.sessions().inWords()
@@ -360,7 +361,7 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     /** Drops a removed member's address after a delay, so that the member can still be notified of its removal. */
-    private void forgetLater(long memberId) {
+    private void schedulePeerRemoval(long memberId) {
         parts.workers().loop().schedule(PEER_LINGER_NANOS, () -> {
             if (!server.configuration().contains(memberId)) {
                 host.peers().remove(groupId, memberId);
@@ -369,24 +370,24 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     @Override
-    public void changeEnded(long changeId, Refusal refusal, String why) {
-        changes.ended(changeId, refusal, why, server.leader());
+    public void onChangeFinished(long changeId, Refusal refusal, String reason) {
+        adminRequests.onChangeEnded(changeId, refusal, reason, server.leader());
     }
 
     @Override
-    public void snapshotNeeded(long peer, long atLeast) {
-        snapshots.needed(atLeast);
+    public void requestSnapshot(long peer, long minIndex) {
+        snapshots.provideSnapshot(minIndex);
     }
 
     @Override
     public void fetchSnapshot(long from, SnapshotMeta snapshot) {
-        checkSessions(snapshot.configuration());
+        checkSessionMode(snapshot.configuration());
         snapshots.fetch(from, snapshot);
     }
 
     @Override
-    public void abandonSnapshot(long snapshotId) {
-        snapshots.abandon(snapshotId);
+    public void cancelSnapshotFetch(long snapshotId) {
+        snapshots.cancelFetch(snapshotId);
     }
 
     @Override
@@ -395,17 +396,17 @@ final class Effects<R> implements Outbox, Applier.Reports {
     }
 
     @Override
-    public void frozen(SnapshotMeta draft, StateMachine.Snapshot state) {
-        snapshots.frozen(draft, state);
+    public void onSnapshotCaptured(SnapshotMeta draft, StateMachine.Snapshot state) {
+        snapshots.onSnapshotCaptured(draft, state);
     }
 
     @Override
-    public void notWritten(IOException cause) {
-        snapshots.notWritten(cause);
+    public void onSnapshotWriteFailed(IOException cause) {
+        snapshots.onSnapshotWriteFailed(cause);
     }
 
     @Override
-    public void restored(SnapshotMeta snapshot) {
-        snapshots.restored(snapshot);
+    public void onSnapshotRestored(SnapshotMeta snapshot) {
+        snapshots.onSnapshotRestored(snapshot);
     }
 }

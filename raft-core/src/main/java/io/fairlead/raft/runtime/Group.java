@@ -39,16 +39,16 @@ import org.jspecify.annotations.Nullable;
 public final class Group<R> implements RaftGroup<R> {
     private static final int READS_PER_PROPOSAL = 8;
 
-    private final GroupParts<R> parts;
-    private final HostParts host;
+    private final GroupContext<R> parts;
+    private final HostContext host;
     private final PublishedState published;
     private final PendingProposals<R> pending;
     private final AtomicInteger pendingReads = new AtomicInteger();
     private final int maxPendingReads;
     private final long requestTimeoutNanos;
     private final long source;
-    private final Events events;
-    private final TimerAdvice advice;
+    private final EventDispatcher events;
+    private final ElectionTimeoutAdvisor timeoutAdvisor;
     private final Inbox inbox;
     private final Effects<R> effects;
     private final GroupLoop<R> loop;
@@ -56,8 +56,8 @@ public final class Group<R> implements RaftGroup<R> {
     private final boolean readableByAll;
     private final Runnable onEnding;
     private final Runnable onClosed;
-    private final ThreadGuard needsLoop;
-    private final ThreadGuard needsApplier;
+    private final ThreadGuard loopGuard;
+    private final ThreadGuard applierGuard;
     private final CompletableFuture<Void> stopped;
     private volatile boolean closing;
 
@@ -67,16 +67,16 @@ public final class Group<R> implements RaftGroup<R> {
      * @param onEnding called when the loop has stopped, while the other stages may still be running
      * @param onClosed called when all stages have stopped
      */
-    Group(GroupParts<R> parts, Recovery recovery, Runnable onEnding, Runnable onClosed) {
+    Group(GroupContext<R> parts, Recovery recovery, Runnable onEnding, Runnable onClosed) {
         this.parts = parts;
         this.host = parts.host();
         this.readableByAll = parts.stateMachine().readableByAll();
         this.onEnding = onEnding;
         this.onClosed = onClosed;
         GroupWorkers workers = parts.workers();
-        this.needsLoop = new ThreadGuard(parts.groupId(), List.of(workers.loop()));
-        this.needsApplier = new ThreadGuard(parts.groupId(), List.of(workers.loop(), workers.applier()));
-        this.stopped = new GuardedFuture<>(needsApplier);
+        this.loopGuard = new ThreadGuard(parts.groupId(), List.of(workers.loop()));
+        this.applierGuard = new ThreadGuard(parts.groupId(), List.of(workers.loop(), workers.applier()));
+        this.stopped = new GuardedFuture<>(applierGuard);
         this.published = new PublishedState(
                 recovery.appliedConfiguration().configuration(),
                 recovery.applied().index(),
@@ -87,17 +87,18 @@ public final class Group<R> implements RaftGroup<R> {
                 Integer.MAX_VALUE / 2, (long) READS_PER_PROPOSAL * host.config().maxPendingProposals());
         this.requestTimeoutNanos = host.config().requestTimeout().toNanos();
         this.source = parts.random().nextId();
-        this.events = new Events(parts.groupId(), host.memberId());
-        this.advice = new TimerAdvice(parts.groupId(), host.memberId(), host.config(), host.advised());
-        events.add(advice);
-        events.add(new Measurements(parts.groupId(), host.metrics(), published, pending, pendingReads));
-        events.add(new FlightEvents(
+        this.events = new EventDispatcher(parts.groupId(), host.memberId());
+        this.timeoutAdvisor = new ElectionTimeoutAdvisor(
+                parts.groupId(), host.memberId(), host.config(), host.timeoutWarningLogged());
+        events.addListener(timeoutAdvisor);
+        events.addListener(new MetricsListener(parts.groupId(), host.metrics(), published, pending, pendingReads));
+        events.addListener(new FlightRecorderListener(
                 parts.groupId(),
                 host.memberId(),
                 host.config().electionTimeout().toNanos() / 4));
         this.inbox = new Inbox(parts.groupId(), host.memberId(), parts.workers().loop(), this::step);
         this.effects = new Effects<>(parts, recovery, inbox, events, published, pending, pendingReads, source);
-        this.loop = new GroupLoop<>(parts, inbox, effects, published, events, advice, this::onHalted);
+        this.loop = new GroupLoop<>(parts, inbox, effects, published, events, timeoutAdvisor, this::onHalted);
         this.server = effects.server();
         published.publish(server); // The status shows the recovered log before the loop has run.
     }
@@ -117,7 +118,7 @@ public final class Group<R> implements RaftGroup<R> {
 
     /** Starts this member's participation in the group. */
     void start() {
-        inbox.offer(effects::begin);
+        inbox.offer(effects::start);
     }
 
     /** Accepts an incoming message for this group. Returns false if the message was dropped. */
@@ -125,16 +126,16 @@ public final class Group<R> implements RaftGroup<R> {
         return effects.snapshots().receive(message) || (!loop.isHalted() && inbox.receive(message));
     }
 
-    /** Notifies the core that a node is alive, has restarted or is unreachable. See {@link RaftServer#onNode}. */
-    void onNode(long member, long life, long heardAt) {
-        inbox.offer(now -> server.onNode(member, life, heardAt, now));
+    /** Notifies the core that a node is alive, has restarted or is unreachable. See {@link RaftServer#onNodeStatusChanged}. */
+    void onNodeStatus(long member, long processRun, long lastContactNanos) {
+        inbox.offer(now -> server.onNodeStatusChanged(member, processRun, lastContactNanos, now));
     }
 
     /** Handles the loss of the connection to a member. */
     void onUnreachable(long member) {
         inbox.offer(now -> {
             server.onUnreachable(member, now);
-            effects.questions().onUnreachable(member);
+            effects.leaderRequests().onUnreachable(member);
         });
     }
 
@@ -157,9 +158,9 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<R> propose(ByteBuffer command) {
-        ProposalFuture<R> future = new ProposalFuture<>(needsApplier);
+        ProposalFuture<R> future = new ProposalFuture<>(applierGuard);
         if (command.remaining() > host.config().maxEntryBytes()) {
-            future.onFailed(tooLarge(command.remaining()));
+            future.onFailed(tooLargeException(command.remaining()));
         } else {
             propose(newProposal(command), future);
         }
@@ -195,25 +196,25 @@ public final class Group<R> implements RaftGroup<R> {
                     "invalid proposal: create it with newProposal() of this group, and" + " propose it only once");
         }
         if (entry.payloadLength() > host.config().maxEntryBytes()) {
-            callback.onFailed(tooLarge(entry.payloadLength()));
+            callback.onFailed(tooLargeException(entry.payloadLength()));
             return;
         }
         if (closing || loop.isHalted()) {
-            callback.onFailed(hasStopped());
+            callback.onFailed(stoppedException());
             return;
         }
         Proposal<R> proposal = new Proposal<>(entry, callback, host.clock().nanoTime(), requestTimeoutNanos);
         if (!pending.add(proposal)) {
-            callback.onFailed(overloaded(pending.describe()));
+            callback.onFailed(overloadedException(pending.describe()));
             return;
         }
-        inbox.propose(proposal, effects.applier().isAnsweringCaller());
+        inbox.propose(proposal, effects.applier().isInProposalCallback());
         if (loop.isHalted() && pending.remove(entry.sequence()) != null) {
-            callback.onFailed(hasStopped());
+            callback.onFailed(stoppedException());
         }
     }
 
-    private NotAcceptedException tooLarge(int bytes) {
+    private NotAcceptedException tooLargeException(int bytes) {
         return new NotAcceptedException(
                 Refusal.TOO_LARGE,
                 published.status().leader(),
@@ -221,48 +222,50 @@ public final class Group<R> implements RaftGroup<R> {
                         + host.config().maxEntryBytes());
     }
 
-    private NotAcceptedException overloaded(String what) {
+    private NotAcceptedException overloadedException(String load) {
         return new NotAcceptedException(
                 Refusal.OVERLOADED,
                 published.status().leader(),
-                "group " + groupId() + " is overloaded with " + what + " in flight: try again later");
+                "group " + groupId() + " is overloaded with " + load + " in flight: try again later");
     }
 
-    private GroupStoppedException hasStopped() {
+    private GroupStoppedException stoppedException() {
         return new GroupStoppedException(
-                loop.isHalted() ? loop.whyHalted() : "group " + groupId() + " is about to stop on member " + memberId(),
+                loop.isHalted()
+                        ? loop.haltMessage()
+                        : "group " + groupId() + " is about to stop on member " + memberId(),
                 Effect.NONE);
     }
 
     @Override
     public CompletionStage<Long> readBarrier(Consistency consistency) {
-        return barrier(consistency, false);
+        return startReadBarrier(consistency, false);
     }
 
     @Override
     public CompletionStage<Long> readBarrier(Consistency consistency, Executor executor) {
-        return barrier(consistency, true).whenCompleteAsync((index, failure) -> {}, executor);
+        return startReadBarrier(consistency, true).whenCompleteAsync((index, failure) -> {}, executor);
     }
 
-    private CompletionStage<Long> barrier(Consistency consistency, boolean isRelayed) {
+    private CompletionStage<Long> startReadBarrier(Consistency consistency, boolean usesExecutor) {
         if (consistency instanceof Consistency.Local) {
             return loop.isHalted()
-                    ? CompletableFuture.failedFuture(hasStopped())
+                    ? CompletableFuture.failedFuture(stoppedException())
                     : CompletableFuture.completedFuture(published.appliedIndex());
         }
         if (closing || loop.isHalted()) {
-            return CompletableFuture.failedFuture(hasStopped());
+            return CompletableFuture.failedFuture(stoppedException());
         }
         if (pendingReads.incrementAndGet() > maxPendingReads) {
             pendingReads.decrementAndGet();
-            return CompletableFuture.failedFuture(overloaded(maxPendingReads + " reads"));
+            return CompletableFuture.failedFuture(overloadedException(maxPendingReads + " reads"));
         }
-        ReadFuture read = new ReadFuture(isRelayed, isRelayed ? needsLoop : needsApplier);
+        ReadFuture read = new ReadFuture(usesExecutor, usesExecutor ? loopGuard : applierGuard);
         if (consistency instanceof Consistency.Bounded bounded) {
-            return ask(read, now -> readBounded(read, bounded, now));
+            return submitToLoop(read, now -> readBounded(read, bounded, now));
         }
-        inbox.read(read);
-        refuseIfHalted(read);
+        inbox.offerRead(read);
+        failIfHalted(read);
         return read;
     }
 
@@ -272,40 +275,41 @@ public final class Group<R> implements RaftGroup<R> {
         if (readableByAll) {
             return barrier.thenApply(index -> read.get());
         }
-        CompletableFuture<T> answer = new GuardedFuture<>(needsApplier);
+        CompletableFuture<T> result = new GuardedFuture<>(applierGuard);
         barrier.whenComplete((index, failure) -> {
             if (failure == null) {
-                effects.applier().read(refusal -> answer(answer, read, refusal));
-                refuseIfHalted(answer);
+                effects.applier().read(refusal -> executeRead(result, read, refusal));
+                failIfHalted(result);
             } else {
-                answer.completeExceptionally(failure);
+                result.completeExceptionally(failure);
             }
         });
-        return answer;
+        return result;
     }
 
     @SuppressWarnings("CatchingUnchecked") // Any exception from the caller's code fails the caller's future.
-    private static <T> void answer(CompletableFuture<T> answer, Supplier<T> read, @Nullable RaftException refusal) {
+    private static <T> void executeRead(
+            CompletableFuture<T> result, Supplier<T> read, @Nullable RaftException refusal) {
         if (refusal != null) {
-            answer.completeExceptionally(refusal);
+            result.completeExceptionally(refusal);
             return;
         }
         try {
-            answer.complete(read.get());
+            result.complete(read.get());
         } catch (Throwable e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
         }
     }
 
     private void readBounded(ReadFuture read, Consistency.Bounded bounded, long now) {
-        long silence = now - server.lastLeaderContactNanos();
-        if (server.leader() != 0 && silence <= bounded.maxStaleness().toNanos()) {
-            effects.reads().addBounded(read, bounded.minIndex(), now);
+        long sinceContactNanos = now - server.lastLeaderContactNanos();
+        if (server.leader() != 0 && sinceContactNanos <= bounded.maxStaleness().toNanos()) {
+            effects.reads().addBoundedStalenessRead(read, bounded.minIndex(), now);
             return;
         }
         // A quiescent group sends no heartbeats, so this member may still be current. Use a linearizable read.
-        if (server.isQuiet()) {
-            inbox.read(read);
+        if (server.isQuiesced()) {
+            inbox.offerRead(read);
             return;
         }
         pendingReads.decrementAndGet();
@@ -319,8 +323,8 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     @Override
-    public CompletionStage<ByteBuffer> askLeader(ByteBuffer question) {
-        int length = question.remaining();
+    public CompletionStage<ByteBuffer> askLeader(ByteBuffer request) {
+        int length = request.remaining();
         if (length > MAX_QUESTION_BYTES) {
             return CompletableFuture.failedFuture(new NotAcceptedException(
                     Refusal.TOO_LARGE,
@@ -328,20 +332,20 @@ public final class Group<R> implements RaftGroup<R> {
                     "the askLeader request has " + length + " bytes; the limit is " + MAX_QUESTION_BYTES));
         }
         if (closing || loop.isHalted()) {
-            return CompletableFuture.failedFuture(hasStopped());
+            return CompletableFuture.failedFuture(stoppedException());
         }
-        if (!effects.questions().admits(length)) {
+        if (!effects.leaderRequests().tryReserveBytes(length)) {
             return CompletableFuture.failedFuture(
-                    overloaded("askLeader requests of " + LeaderRequests.MAX_ASKING_BYTES + " bytes"));
+                    overloadedException("askLeader requests of " + LeaderRequests.MAX_OUTGOING_BYTES + " bytes"));
         }
-        ByteBuffer copy = LeaderRequests.copyOf(question);
-        CompletableFuture<ByteBuffer> answer = new GuardedFuture<>(needsLoop);
-        return ask(answer, now -> effects.questions().ask(copy, answer, server.leader(), now));
+        ByteBuffer copy = LeaderRequests.copyOf(request);
+        CompletableFuture<ByteBuffer> result = new GuardedFuture<>(loopGuard);
+        return submitToLoop(result, now -> effects.leaderRequests().sendRequest(copy, result, server.leader(), now));
     }
 
     @Override
-    public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer) {
-        effects.questions().answerWith(answerer);
+    public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
+        effects.leaderRequests().setHandler(handler);
     }
 
     @Override
@@ -356,22 +360,22 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<List<String>> explain() {
-        CompletableFuture<List<String>> done = new GuardedFuture<>(needsLoop);
+        CompletableFuture<List<String>> done = new GuardedFuture<>(loopGuard);
         if (loop.isHalted()) {
-            return CompletableFuture.completedFuture(List.of(loop.whyHalted()));
+            return CompletableFuture.completedFuture(List.of(loop.haltMessage()));
         }
-        return ask(done, now -> {
-            List<String> findings = effects.findings().at(now);
-            findings.addAll(effects.snapshots().findings());
-            findings.addAll(advice.findings());
+        return submitToLoop(done, now -> {
+            List<String> findings = effects.diagnostics().describeProblems(now);
+            findings.addAll(effects.snapshots().describeFailures());
+            findings.addAll(timeoutAdvisor.recommendations());
             parts.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
         });
     }
 
     @Override
     public CompletionStage<List<FollowerStatus>> followers() {
-        CompletableFuture<List<FollowerStatus>> done = new GuardedFuture<>(needsLoop);
-        return ask(done, now -> {
+        CompletableFuture<List<FollowerStatus>> done = new GuardedFuture<>(loopGuard);
+        return submitToLoop(done, now -> {
             List<FollowerStatus> followers = server.followers(now);
             parts.workers().notifier().execute(() -> done.complete(followers));
         });
@@ -384,58 +388,60 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<Void> transferLeadership(long target) {
-        CompletableFuture<Void> done = new GuardedFuture<>(needsLoop);
-        return ask(done, now -> server.transferLeadership(effects.changes().add(done), target, now));
+        CompletableFuture<Void> done = new GuardedFuture<>(loopGuard);
+        return submitToLoop(
+                done, now -> server.transferLeadership(effects.adminRequests().add(done), target, now));
     }
 
     @Override
     public CompletionStage<Configuration> changeMembership(Membership target, long expectedVersion) {
-        CompletableFuture<Void> done = new GuardedFuture<>(needsLoop);
-        return ask(done, now -> {
-                    Configuration wanted = Memberships.toConfiguration(target, server.configuration())
+        CompletableFuture<Void> done = new GuardedFuture<>(loopGuard);
+        return submitToLoop(done, now -> {
+                    Configuration targetConfiguration = Memberships.toConfiguration(target, server.configuration())
                             .with(parts.sessions());
-                    server.changeMembership(effects.changes().add(done), wanted, expectedVersion, now);
+                    server.changeMembership(
+                            effects.adminRequests().add(done), targetConfiguration, expectedVersion, now);
                 })
                 .thenApply(nothing -> published.configuration());
     }
 
     @Override
     public CompletionStage<Long> takeSnapshot() {
-        CompletableFuture<Long> done = new GuardedFuture<>(needsApplier);
-        return ask(done, now -> effects.snapshots().request(done));
+        CompletableFuture<Long> done = new GuardedFuture<>(applierGuard);
+        return submitToLoop(done, now -> effects.snapshots().requestSnapshot(done));
     }
 
     @Override
     public void addListener(RaftListener listener) {
-        inbox.offer(now -> events.add(listener));
+        inbox.offer(now -> events.addListener(listener));
     }
 
-    private <T> CompletableFuture<T> ask(CompletableFuture<T> done, LoopTask task) {
-        inbox.request(done, now -> {
+    private <T> CompletableFuture<T> submitToLoop(CompletableFuture<T> done, LoopTask task) {
+        inbox.offerRequest(done, now -> {
             try {
                 task.run(now);
             } catch (IllegalArgumentException e) {
                 parts.workers().notifier().execute(() -> done.completeExceptionally(e));
             }
         });
-        refuseIfHalted(done);
+        failIfHalted(done);
         return done;
     }
 
-    private void refuseIfHalted(CompletableFuture<?> done) {
+    private void failIfHalted(CompletableFuture<?> done) {
         if (loop.isHalted()) {
-            done.completeExceptionally(hasStopped());
+            done.completeExceptionally(stoppedException());
         }
     }
 
     /** Starts to close the group without blocking. {@link #stopped()} completes when the group has stopped. */
-    public void beginClose(Duration patience) {
+    public void beginClose(Duration timeout) {
         closing = true;
-        inbox.offer(now -> loop.beginStop(patience.toNanos(), now));
+        inbox.offer(now -> loop.beginShutdown(timeout.toNanos(), now));
     }
 
     /** Throws if waiting on the current thread for the group to stop would deadlock. */
-    void checkMayAwaitStop() {
+    void checkCloseWouldNotDeadlock() {
         if (!stopped.isDone()) {
             GroupWorkers workers = parts.workers();
             new ThreadGuard(groupId(), List.of(workers.loop(), workers.applier(), workers.notifier())).run();
@@ -443,9 +449,9 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     @Override
-    public void close(Duration patience) {
-        checkMayAwaitStop();
-        beginClose(patience);
+    public void close(Duration timeout) {
+        checkCloseWouldNotDeadlock();
+        beginClose(timeout);
         try {
             stopped.join();
         } catch (CompletionException e) {
@@ -476,11 +482,11 @@ public final class Group<R> implements RaftGroup<R> {
                 .offer(new ApplierTask.Close(error -> workers.background().execute(() -> {
                     effects.snapshots().close();
                     workers.snapshots()
-                            .execute(() -> effects.logWriter().close(logError -> finish(cause, error, logError)));
+                            .execute(() -> effects.logWriter().close(logError -> finishClose(cause, error, logError)));
                 })));
     }
 
-    private void finish(@Nullable Throwable cause, @Nullable Throwable error, @Nullable Throwable logError) {
+    private void finishClose(@Nullable Throwable cause, @Nullable Throwable error, @Nullable Throwable logError) {
         @Nullable Throwable snapshotError = null;
         try {
             parts.snapshots().close();

@@ -16,26 +16,26 @@ import org.jspecify.annotations.Nullable;
  * The event loop of a group, which owns the Raft core. Each step passes all inputs from the {@link Inbox} to the core,
  * flushes the core's outputs once, publishes the status, and sets one timer.
  *
- * <p><b>Threads:</b> the group's loop worker, except for {@link #isHalted} and {@link #whyHalted}.
+ * <p><b>Threads:</b> the group's loop worker, except for {@link #isHalted} and {@link #haltMessage}.
  *
  * <p><b>Failure:</b> any exception in a step, such as a violated invariant, stops this group only.
  */
 final class GroupLoop<R> {
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final GroupParts<R> parts;
-    private final HostParts host;
+    private final GroupContext<R> parts;
+    private final HostContext host;
     private final Worker worker;
     private final Inbox inbox;
     private final RaftServer server;
-    private final PendingRequests<R> callers;
-    private final LeaderRequests questions;
-    private final AdminRequests changes;
-    private final SnapshotTraffic snapshots;
-    private final DiskWatch disk;
+    private final PendingRequests<R> pendingRequests;
+    private final LeaderRequests leaderRequests;
+    private final AdminRequests adminRequests;
+    private final SnapshotCoordinator snapshots;
+    private final DiskDelayMonitor diskMonitor;
     private final PublishedState published;
-    private final Events events;
-    private final TimerAdvice advice;
+    private final EventDispatcher events;
+    private final ElectionTimeoutAdvisor timeoutAdvisor;
     private final Consumer<@Nullable Throwable> onHalted;
 
     private final Runnable onTimer = this::onTimer;
@@ -46,12 +46,12 @@ final class GroupLoop<R> {
     private long readyIndex;
     private long announcedTerm;
 
-    private final long handOverNanos;
+    private final long transferRetryNanos;
     private boolean stopping;
     private long stopAtNanos = NEVER;
-    private long handOverAtNanos = NEVER;
+    private long nextTransferNanos = NEVER;
     private volatile boolean halted;
-    private volatile @Nullable Throwable haltedBecause;
+    private volatile @Nullable Throwable haltCause;
 
     /**
      * Creates the event loop of a group.
@@ -59,28 +59,28 @@ final class GroupLoop<R> {
      * @param onHalted called once when the loop has stopped, with the cause, or with null after a regular close
      */
     GroupLoop(
-            GroupParts<R> parts,
+            GroupContext<R> parts,
             Inbox inbox,
             Effects<R> effects,
             PublishedState published,
-            Events events,
-            TimerAdvice advice,
+            EventDispatcher events,
+            ElectionTimeoutAdvisor timeoutAdvisor,
             Consumer<@Nullable Throwable> onHalted) {
         this.parts = parts;
         this.host = parts.host();
         this.worker = parts.workers().loop();
         this.inbox = inbox;
         this.server = effects.server();
-        this.callers = effects.callers();
-        this.questions = effects.questions();
-        this.changes = effects.changes();
+        this.pendingRequests = effects.pendingRequests();
+        this.leaderRequests = effects.leaderRequests();
+        this.adminRequests = effects.adminRequests();
         this.snapshots = effects.snapshots();
-        this.disk = effects.disk();
+        this.diskMonitor = effects.diskMonitor();
         this.published = published;
         this.events = events;
-        this.advice = advice;
+        this.timeoutAdvisor = timeoutAdvisor;
         this.onHalted = onHalted;
-        this.handOverNanos =
+        this.transferRetryNanos =
                 Math.max(1_000_000, host.config().heartbeatInterval().toNanos() / 2);
     }
 
@@ -91,96 +91,100 @@ final class GroupLoop<R> {
         int i = 0;
         try {
             long now = host.clock().nanoTime();
-            noticePause(now);
+            detectProcessPause(now);
             int messages = 0;
             for (; i < inputs.size() && !halted; i++) {
                 Object input = inputs.get(i);
                 if (input instanceof RaftMessage) {
                     messages++;
                 }
-                feed(input, now);
+                dispatchInput(input, now);
             }
             if (messages > 0) {
-                inbox.onLookedAt(messages);
+                inbox.onMessagesProcessed(messages);
             }
             if (!halted) {
-                finish(now);
+                finishStep(now);
             }
         } catch (GroupStoppedException e) {
-            inbox.endBecause(e);
+            inbox.stopGroup(e);
             halt(e);
         } catch (Throwable e) {
-            inbox.failed("the consensus loop failed", e);
+            inbox.onFatalError("the consensus loop failed", e);
             halt(e);
         }
         for (; halted && i < inputs.size(); i++) {
-            refuse(inputs.get(i));
+            rejectAfterHalt(inputs.get(i));
         }
     }
 
     /** Reports to the core how late the timer is. A long delay indicates a process pause. */
-    private void noticePause(long now) {
+    private void detectProcessPause(long now) {
         if (timerAtNanos != NEVER && now > timerAtNanos) {
-            server.onPause(now - timerAtNanos, now);
+            server.onProcessPause(now - timerAtNanos, now);
         }
         if (timer == null) {
             timerAtNanos = NEVER;
         }
     }
 
-    private void feed(Object input, long now) {
+    private void dispatchInput(Object input, long now) {
         if (input instanceof Proposal<?> proposal) {
-            callers.gather(proposal);
-        } else if (input instanceof ForwardProposals forwarded && server.leads()) {
-            callers.gather(forwarded);
+            pendingRequests.addToBatch(proposal);
+        } else if (input instanceof ForwardProposals forwarded && server.isLeader()) {
+            pendingRequests.addToBatch(forwarded);
         } else if (input instanceof RaftMessage message) {
-            if (!questions.receive(message, server.leads(), now)) {
-                noteRoundTrip(message, now);
+            if (!leaderRequests.receive(message, server.isLeader(), now)) {
+                recordRoundTrip(message, now);
                 server.onMessage(message, now);
             }
         } else if (input instanceof LoopTask task) {
             task.run(now);
         } else if (input instanceof ReadFuture read) {
-            callers.read(read);
-        } else if (input instanceof Request request) {
+            pendingRequests.addRead(read);
+        } else if (input instanceof LoopRequest request) {
             request.task().run(now);
-        } else if (input instanceof Inbox.End end) {
+        } else if (input instanceof Inbox.Stop end) {
             halt(end.cause());
         }
     }
 
-    private void noteRoundTrip(RaftMessage message, long now) {
+    private void recordRoundTrip(RaftMessage message, long now) {
         if (message instanceof HeartbeatReply reply
                 && reply.sentAtNanos() != 0
-                && server.leads()
+                && server.isLeader()
                 && reply.term() == server.term()) {
-            long took = now - reply.sentAtNanos();
-            advice.onAnswer(reply.from(), took);
-            events.tell(listener -> listener.onRoundTrip(reply.from(), took));
+            long elapsedNanos = now - reply.sentAtNanos();
+            timeoutAdvisor.recordRoundTrip(reply.from(), elapsedNanos);
+            events.notifyListeners(listener -> listener.onRoundTrip(reply.from(), elapsedNanos));
         }
     }
 
-    private void finish(long now) {
-        callers.ask(now);
-        disk.check(now);
+    private void finishStep(long now) {
+        pendingRequests.submitPending(now);
+        diskMonitor.checkForDelay(now);
         if (now >= server.nextDeadlineNanos()) {
             server.onTick(now);
         }
         server.flush(now);
-        callers.afterFlush(now);
+        pendingRequests.afterFlush(now);
         published.publish(server);
         published.publishLeaderContact(server, now);
-        changes.answer();
-        announceReadiness();
-        boolean awaitsAll = stopping || !(server.leads() ? announcedTerm == server.term() : !callers.awaitEntries());
-        inbox.await(awaitsAll || server.awaitsPersisted(), awaitsAll || server.awaitsApplied() || callers.mayGather());
-        inbox.expect(awaitsAll ? 0 : callers.roomToGather(), awaitsAll || server.awaitsReads());
-        callers.tellRefused(events);
+        adminRequests.completeFinished();
+        maybeAnnounceLeaderReady();
+        boolean awaitsAll = stopping
+                || !(server.isLeader() ? announcedTerm == server.term() : !pendingRequests.hasProposalsOrReads());
+        inbox.setWakeOnReports(
+                awaitsAll || server.isWaitingForSync(),
+                awaitsAll || server.isWaitingForApply() || pendingRequests.isBatching());
+        inbox.setWakeOnRequests(
+                awaitsAll ? 0 : pendingRequests.remainingBatchCapacity(), awaitsAll || server.canStartRead());
+        pendingRequests.reportRejections(events);
         if (stopping) {
-            goOnStopping(now);
+            continueShutdown(now);
         }
         if (!halted) {
-            arm(now);
+            scheduleTimer(now);
         }
     }
 
@@ -188,8 +192,8 @@ final class GroupLoop<R> {
      * Notifies the listeners that the new leader is ready, once it has applied an entry of its own term. Before that,
      * its state machine may lack writes that earlier leaders committed (§8).
      */
-    private void announceReadiness() {
-        if (!server.isReady() || announcedTerm == server.term()) {
+    private void maybeAnnounceLeaderReady() {
+        if (!server.isLeaderReady() || announcedTerm == server.term()) {
             return;
         }
         long term = server.term();
@@ -199,15 +203,15 @@ final class GroupLoop<R> {
         }
         if (server.appliedIndex() >= readyIndex) {
             announcedTerm = term;
-            events.leaderReady(term);
+            events.onLeaderReady(term);
         }
     }
 
     /** Sets the timer for the earliest deadline. A timer that is already set for an earlier time is kept. */
-    private void arm(long now) {
+    private void scheduleTimer(long now) {
         long at = Math.min(
-                Math.min(server.nextDeadlineNanos(), callers.nextDeadlineNanos(now)),
-                Math.min(disk.deadlineNanos(), Math.min(stopAtNanos, handOverAtNanos)));
+                Math.min(server.nextDeadlineNanos(), pendingRequests.scheduleNextDeadline(now)),
+                Math.min(diskMonitor.deadlineNanos(), Math.min(stopAtNanos, nextTransferNanos)));
         if (at < timerAtNanos) {
             if (timer != null) {
                 timer.cancel();
@@ -226,22 +230,22 @@ final class GroupLoop<R> {
      * Starts a graceful shutdown. The loop stops when leadership has been transferred and no requests are pending, or
      * when the timeout expires.
      */
-    void beginStop(long patienceNanos, long now) {
+    void beginShutdown(long timeoutNanos, long now) {
         if (!stopping) {
             stopping = true;
-            stopAtNanos = now + patienceNanos;
-            handOverAtNanos = now;
+            stopAtNanos = now + timeoutNanos;
+            nextTransferNanos = now;
         }
     }
 
-    private void goOnStopping(long now) {
-        boolean handsOver = server.leads() && hasOtherVoter();
-        if (now >= stopAtNanos || (!handsOver && callers.isEmpty())) {
+    private void continueShutdown(long now) {
+        boolean mustTransferLeadership = server.isLeader() && hasOtherVoter();
+        if (now >= stopAtNanos || (!mustTransferLeadership && pendingRequests.isEmpty())) {
             halt(null);
-        } else if (!handsOver) {
-            handOverAtNanos = NEVER;
-        } else if (now >= handOverAtNanos) {
-            handOverAtNanos = now + handOverNanos;
+        } else if (!mustTransferLeadership) {
+            nextTransferNanos = NEVER;
+        } else if (now >= nextTransferNanos) {
+            nextTransferNanos = now + transferRetryNanos;
             server.transferLeadership(0, 0, now);
         }
     }
@@ -254,17 +258,17 @@ final class GroupLoop<R> {
         if (halted) {
             return;
         }
-        haltedBecause = cause;
+        haltCause = cause;
         halted = true;
         if (timer != null) {
             timer.cancel();
         }
-        String why = whyHalted();
+        String reason = haltMessage();
         published.publishStopped();
-        callers.failAll(why, cause);
-        changes.failAll(Proposals.stopped(why, Effect.UNKNOWN, cause));
-        snapshots.failWaiting(Proposals.stopped(why, Effect.NONE, cause));
-        events.stopped(cause);
+        pendingRequests.failAll(reason, cause);
+        adminRequests.failAll(ProposalTracker.stoppedException(reason, Effect.UNKNOWN, cause));
+        snapshots.failPendingRequests(ProposalTracker.stoppedException(reason, Effect.NONE, cause));
+        events.onStopped(cause);
         onHalted.accept(cause);
     }
 
@@ -272,11 +276,11 @@ final class GroupLoop<R> {
      * Fails a request that arrived after the loop stopped. Proposals are skipped here, because they are failed through
      * {@link PendingProposals}.
      */
-    private void refuse(Object input) {
-        GroupStoppedException failure = new GroupStoppedException(whyHalted(), Effect.NONE);
+    private void rejectAfterHalt(Object input) {
+        GroupStoppedException failure = new GroupStoppedException(haltMessage(), Effect.NONE);
         if (input instanceof ReadFuture read) {
             parts.workers().notifier().execute(() -> read.completeExceptionally(failure));
-        } else if (input instanceof Request request) {
+        } else if (input instanceof LoopRequest request) {
             parts.workers().notifier().execute(() -> request.done().completeExceptionally(failure));
         }
     }
@@ -290,14 +294,14 @@ final class GroupLoop<R> {
     }
 
     /** Returns the error message for requests to a stopped group. May be called from any thread. */
-    String whyHalted() {
-        Throwable cause = haltedBecause;
+    String haltMessage() {
+        Throwable cause = haltCause;
         return "group " + parts.groupId() + " has stopped on member " + host.memberId()
-                + (cause == null ? "" : ": " + inWords(cause));
+                + (cause == null ? "" : ": " + describeCause(cause));
     }
 
     /** Describes why a group stopped, including any details that the applier attached to the exception. */
-    static String inWords(Throwable cause) {
+    static String describeCause(Throwable cause) {
         return Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed()))
                 .filter(GroupStoppedException.class::isInstance)
                 .map(Throwable::getMessage)

@@ -42,19 +42,19 @@ import org.slf4j.LoggerFactory;
 public final class Host implements Transport.Receiver {
     private static final Logger log = LoggerFactory.getLogger(Host.class);
 
-    private final HostParts parts;
+    private final HostContext parts;
     private final MemberFile.Origin origin;
     private final Disk disk;
     private final Stores stores;
     private final LongSupplier randomness;
-    private final @Nullable NodeHeartbeat pulse;
-    private final Pool loops;
-    private final Pool logWriters;
-    private final Pool appliers;
-    private final Pool background;
-    private final Pool snapshots;
-    private final Pool notifiers;
-    private final Pool sessions;
+    private final @Nullable NodeHeartbeat nodeHeartbeat;
+    private final WorkerPool loops;
+    private final WorkerPool logWriters;
+    private final WorkerPool appliers;
+    private final WorkerPool background;
+    private final WorkerPool snapshots;
+    private final WorkerPool notifiers;
+    private final WorkerPool sessions;
     private final ConcurrentSkipListMap<Long, Group<?>> groups = new ConcurrentSkipListMap<>();
     private final AtomicInteger opened = new AtomicInteger();
     private final AtomicInteger openGroups = new AtomicInteger();
@@ -62,13 +62,13 @@ public final class Host implements Transport.Receiver {
     private volatile boolean closed;
 
     /** A fixed-size pool of workers, each of which starts on first use. */
-    private static final class Pool {
+    private static final class WorkerPool {
         private final Workers workers;
         private final String name;
         private final ConcurrentSkipListMap<Integer, Worker> started = new ConcurrentSkipListMap<>();
         private final int size;
 
-        Pool(Workers workers, String name, int size) {
+        WorkerPool(Workers workers, String name, int size) {
             this.workers = workers;
             this.name = name;
             this.size = size;
@@ -76,17 +76,17 @@ public final class Host implements Transport.Receiver {
 
         Worker worker(int number) {
             int position = Math.floorMod(number, size);
-            Worker known = started.get(position);
-            if (known != null) {
-                return known;
+            Worker existing = started.get(position);
+            if (existing != null) {
+                return existing;
             }
-            Worker made = workers.start(size == 1 ? name : name + "-" + position);
-            Worker other = started.putIfAbsent(position, made);
+            Worker created = workers.start(size == 1 ? name : name + "-" + position);
+            Worker other = started.putIfAbsent(position, created);
             if (other != null) {
-                made.close();
+                created.close();
                 return other;
             }
-            return made;
+            return created;
         }
 
         void close() {
@@ -116,31 +116,31 @@ public final class Host implements Transport.Receiver {
         this.disk = disk;
         this.stores = stores;
         this.randomness = randomness;
-        this.loops = new Pool(transport.loops(workers), "raft-loop", loops);
-        this.logWriters = new Pool(workers, "raft-log", loops);
-        this.appliers = new Pool(workers, "raft-apply", loops);
-        this.background = new Pool(workers, "raft-background", 1);
-        this.snapshots = new Pool(workers, "raft-snapshot", 1);
-        this.notifiers = new Pool(workers, "raft-notify", 1);
-        this.sessions = new Pool(workers, "raft-session", 1);
-        this.parts = new HostParts(
+        this.loops = new WorkerPool(transport.loops(workers), "raft-loop", loops);
+        this.logWriters = new WorkerPool(workers, "raft-log", loops);
+        this.appliers = new WorkerPool(workers, "raft-apply", loops);
+        this.background = new WorkerPool(workers, "raft-background", 1);
+        this.snapshots = new WorkerPool(workers, "raft-snapshot", 1);
+        this.notifiers = new WorkerPool(workers, "raft-notify", 1);
+        this.sessions = new WorkerPool(workers, "raft-session", 1);
+        this.parts = new HostContext(
                 memberId,
                 config,
                 transport,
-                new Bundler(memberId, transport, this.loops.worker(0), this::hostsSeveralGroups),
-                new Peers(memberId, transport),
+                new HeartbeatBundler(memberId, transport, this.loops.worker(0), this::hostsSeveralGroups),
+                new PeerRegistry(memberId, transport),
                 clock,
                 metrics,
-                SnapshotRates.of(config.snapshotBytesPerSecond(), clock),
+                SnapshotThrottles.of(config.snapshotBytesPerSecond(), clock),
                 new AtomicBoolean(),
                 new AtomicBoolean());
-        this.pulse = config.idleGroupsGoQuiet() ? newPulse() : null;
-        if (pulse != null) {
-            pulse.start();
+        this.nodeHeartbeat = config.idleGroupsGoQuiet() ? newNodeHeartbeat() : null;
+        if (nodeHeartbeat != null) {
+            nodeHeartbeat.start();
         }
     }
 
-    private NodeHeartbeat newPulse() {
+    private NodeHeartbeat newNodeHeartbeat() {
         return new NodeHeartbeat(
                 parts.memberId(),
                 parts.config().heartbeatInterval().toNanos(),
@@ -184,14 +184,14 @@ public final class Host implements Transport.Receiver {
             snapshotStore = stores.openSnapshots(disk, directory + "/snapshot");
             int number = opened.getAndIncrement();
             Worker loop = loops.worker(number);
-            GroupParts<R> groupParts = new GroupParts<>(
+            GroupContext<R> groupParts = new GroupContext<>(
                     parts,
                     groupId,
                     entries,
                     snapshotStore,
-                    ConfigurationFile.ofBeginning(disk, directory, sessions),
-                    NewestConfiguration.open(disk, directory),
-                    new StandingFile(disk, directory),
+                    ConfigurationFile.forLogStart(disk, directory, sessions),
+                    NewestConfigurationStore.open(disk, directory),
+                    new RepairStateFile(disk, directory),
                     stateMachine,
                     sessions,
                     new GroupWorkers(
@@ -202,15 +202,15 @@ public final class Host implements Transport.Receiver {
                             snapshots.worker(0),
                             notifiers.worker(0)),
                     new SplitMix(randomness.getAsLong()));
-            Recovery recovery = Recovery.of(groupParts, configuration);
-            Group<R> group = new Group<>(groupParts, recovery, this::groupEnds, () -> forget(groupId));
+            Recovery recovery = Recovery.recover(groupParts, configuration);
+            Group<R> group = new Group<>(groupParts, recovery, this::onGroupStopping, () -> unregisterGroup(groupId));
             if (groups.putIfAbsent(groupId, group) != null) {
                 throw new IllegalStateException("group " + groupId + " is already open");
             }
             openGroups.incrementAndGet();
             group.start();
-            if (pulse != null) {
-                pulse.introduce(group);
+            if (nodeHeartbeat != null) {
+                nodeHeartbeat.reportNodesTo(group);
             }
             return group;
         } catch (IOException | RuntimeException e) {
@@ -230,13 +230,13 @@ public final class Host implements Transport.Receiver {
         }
     }
 
-    private void groupEnds() {
-        if (pulse != null && !closed) {
-            pulse.renew();
+    private void onGroupStopping() {
+        if (nodeHeartbeat != null && !closed) {
+            nodeHeartbeat.renewProcessRunId();
         }
     }
 
-    private void forget(long groupId) {
+    private void unregisterGroup(long groupId) {
         Group<?> group = groups.remove(groupId);
         if (group != null) {
             openGroups.decrementAndGet();
@@ -249,8 +249,8 @@ public final class Host implements Transport.Receiver {
     @Override
     public void onMessage(long groupId, RaftMessage message) {
         if (message instanceof HeartbeatBundle bundle) {
-            if (bundle.life() != 0 && pulse != null) {
-                pulse.onSignOfLife(bundle.from(), bundle.life(), bundle.beat());
+            if (bundle.life() != 0 && nodeHeartbeat != null) {
+                nodeHeartbeat.onHeartbeat(bundle.from(), bundle.life(), bundle.beat());
             }
             bundle.parts().forEach(part -> onMessage(part.groupId(), part.message()));
             return;
@@ -295,19 +295,19 @@ public final class Host implements Transport.Receiver {
     }
 
     /** Throws if waiting on the current thread for any of the groups to stop would deadlock. */
-    public void checkMayAwaitStop() {
-        groups.values().forEach(Group::checkMayAwaitStop);
+    public void checkCloseWouldNotDeadlock() {
+        groups.values().forEach(Group::checkCloseWouldNotDeadlock);
     }
 
     /** Closes all groups, without waiting. */
-    public CompletableFuture<Void> beginClose(Duration patience) {
+    public CompletableFuture<Void> beginClose(Duration timeout) {
         closed = true;
-        if (pulse != null) {
-            pulse.stop();
+        if (nodeHeartbeat != null) {
+            nodeHeartbeat.stop();
         }
         List<CompletableFuture<Void>> stopped = new ArrayList<>();
         for (Group<?> group : groups.values()) {
-            group.beginClose(patience);
+            group.beginClose(timeout);
             stopped.add(group.stopped().exceptionally(failure -> null));
         }
         return CompletableFuture.allOf(stopped.toArray(new CompletableFuture<?>[0]));
@@ -315,7 +315,7 @@ public final class Host implements Transport.Receiver {
 
     /** Stops all workers. No task of any group is running when this method returns. */
     public void closeWorkers() {
-        for (Pool pool : List.of(sessions, loops, logWriters, appliers, background, snapshots, notifiers)) {
+        for (WorkerPool pool : List.of(sessions, loops, logWriters, appliers, background, snapshots, notifiers)) {
             pool.close();
         }
     }

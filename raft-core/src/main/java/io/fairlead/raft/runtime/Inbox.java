@@ -29,17 +29,17 @@ final class Inbox implements FailureHandler {
     private final long memberId;
     private final Stage<Object> stage;
     private final AtomicInteger queuedMessages = new AtomicInteger();
-    private final AtomicBoolean ending = new AtomicBoolean();
+    private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile boolean awaitsPersisted = true;
     private volatile boolean awaitsApplied = true;
     private volatile boolean awaitsReads = true;
     /** The number of further proposals that can be queued without waking the loop. */
-    private final AtomicInteger roomToGather = new AtomicInteger();
+    private final AtomicInteger remainingBatchCapacity = new AtomicInteger();
     /** The number of proposals from completion callbacks that have not woken the loop yet. Only the applier uses it. */
-    private int proposedByAnswered;
+    private int callbackProposals;
 
     /** An input that stops the group, for example after a failure or the removal of this member. */
-    record End(Throwable cause) {}
+    record Stop(Throwable cause) {}
 
     /**
      * Creates the input queue of a group.
@@ -66,39 +66,39 @@ final class Inbox implements FailureHandler {
      * Queues a proposal. Proposals from completion callbacks wake the loop only when all callbacks of the apply batch
      * have run, or when they fill a batch. Otherwise the first one would get a replication round of its own.
      *
-     * @param answered whether the caller is a completion callback, on the applier's worker
+     * @param fromCallback whether the caller is a completion callback, on the applier's worker
      */
-    void propose(Proposal<?> proposal, boolean answered) {
-        stage.leave(proposal);
-        if (answered ? isEnoughByAnswered() : !onlyGathers()) {
+    void propose(Proposal<?> proposal, boolean fromCallback) {
+        stage.offerWithoutWakeUp(proposal);
+        if (fromCallback ? countCallbackProposal() : !tryDeferWakeUp()) {
             stage.schedule();
         }
     }
 
     /** Counts a proposal from a completion callback, and returns whether it fills a batch. */
-    private boolean isEnoughByAnswered() {
-        if (++proposedByAnswered < ProposalBatcher.ENOUGH) {
+    private boolean countCallbackProposal() {
+        if (++callbackProposals < ProposalBatcher.TARGET_BATCH_SIZE) {
             return false;
         }
-        proposedByAnswered = 0;
+        callbackProposals = 0;
         return true;
     }
 
-    private boolean onlyGathers() {
-        return roomToGather.get() > 0 && roomToGather.getAndDecrement() > 0;
+    private boolean tryDeferWakeUp() {
+        return remainingBatchCapacity.get() > 0 && remainingBatchCapacity.getAndDecrement() > 0;
     }
 
     /** Queues a linearizable read, and wakes the loop if the read can make progress now. */
-    void read(ReadFuture read) {
-        stage.leave(read);
+    void offerRead(ReadFuture read) {
+        stage.offerWithoutWakeUp(read);
         if (awaitsReads) {
             stage.schedule();
         }
     }
 
     /** Queues a caller's task. If the group stops first, the task does not run and {@code done} fails. */
-    void request(CompletableFuture<?> done, LoopTask task) {
-        stage.offer(new Request(done, task));
+    void offerRequest(CompletableFuture<?> done, LoopTask task) {
+        stage.offer(new LoopRequest(done, task));
     }
 
     /** Queues a task and wakes the loop. */
@@ -115,7 +115,7 @@ final class Inbox implements FailureHandler {
      * setting the flag.
      */
     void offerPersisted(LoopTask report) {
-        stage.leave(report);
+        stage.offerWithoutWakeUp(report);
         if (awaitsPersisted) {
             stage.schedule();
         }
@@ -126,36 +126,36 @@ final class Inbox implements FailureHandler {
      * callbacks made new proposals.
      */
     void offerApplied(LoopTask report) {
-        stage.leave(report);
-        if (awaitsApplied || proposedByAnswered > 0) {
-            proposedByAnswered = 0;
+        stage.offerWithoutWakeUp(report);
+        if (awaitsApplied || callbackProposals > 0) {
+            callbackProposals = 0;
             stage.schedule();
         }
     }
 
     /** Stops the group for an expected reason, such as the removal of this member, and logs a warning. */
-    void endBecause(GroupStoppedException why) {
-        if (ending.compareAndSet(false, true)) {
-            log.warn("Raft group stops: {}; group={} member={}", why.getMessage(), groupId, memberId);
+    void stopGroup(GroupStoppedException reason) {
+        if (stopping.compareAndSet(false, true)) {
+            log.warn("Raft group stops: {}; group={} member={}", reason.getMessage(), groupId, memberId);
         }
-        stage.offer(new End(why));
+        stage.offer(new Stop(reason));
     }
 
     @Override
-    public void failed(String what, Throwable cause) {
-        if (ending.compareAndSet(false, true)) {
-            log.error("Raft group stops: {}; group={} member={}", what, groupId, memberId, cause);
+    public void onFatalError(String description, Throwable cause) {
+        if (stopping.compareAndSet(false, true)) {
+            log.error("Raft group stops: {}; group={} member={}", description, groupId, memberId, cause);
         }
-        stage.offer(new End(cause));
+        stage.offer(new Stop(cause));
     }
 
     /** Frees queue capacity for the messages that the loop has processed. */
-    void onLookedAt(int messages) {
+    void onMessagesProcessed(int messages) {
         queuedMessages.addAndGet(-messages);
     }
 
     /** Sets whether reports of persisted entries and of applied entries wake the loop. */
-    void await(boolean persisted, boolean applied) {
+    void setWakeOnReports(boolean persisted, boolean applied) {
         awaitsPersisted = persisted;
         awaitsApplied = applied;
     }
@@ -164,11 +164,11 @@ final class Inbox implements FailureHandler {
      * Sets which proposals and reads wake the loop. Requests that would only wait for the round in flight stay in the
      * queue until the step that completes that round.
      *
-     * @param gatheringProposals the number of proposals that can be queued without a wake-up
+     * @param deferrableProposals the number of proposals that can be queued without a wake-up
      * @param reads whether a read wakes the loop
      */
-    void expect(int gatheringProposals, boolean reads) {
-        roomToGather.set(gatheringProposals);
+    void setWakeOnRequests(int deferrableProposals, boolean reads) {
+        remainingBatchCapacity.set(deferrableProposals);
         awaitsReads = reads;
     }
 

@@ -15,36 +15,36 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * per process at a time, to small writes (large ones should overlap with the next messages), and to disks that were
  * recently fast.
  *
- * <p><b>Threads:</b> {@link #begin} and {@link #end} on the loop, {@link #onSynced} where the log is written.
+ * <p><b>Threads:</b> {@link #tryAcquire} and {@link #release} on the loop, {@link #onSynced} where the log is written.
  */
 final class InlineSyncPolicy {
     private static final int SMALL_BYTES = 4 << 10;
-    private static final int QUICK_PART = 100;
+    private static final int FAST_SYNCS_PER_ELECTION_TIMEOUT = 100;
     private static final int SMOOTHING = 8;
 
-    private final AtomicBoolean somebodyWaits;
-    private final long quickNanos;
+    private final AtomicBoolean inlineSyncActive;
+    private final long fastSyncNanos;
     private volatile long smoothedNanos;
 
     /**
      * Creates the inline sync policy of a group.
      *
-     * @param somebodyWaits whether any group of this process is syncing on its loop
+     * @param inlineSyncActive whether any group of this process is syncing on its loop
      * @param electionTimeoutNanos the disk counts as fast if a sync takes at most 1% of this time
      */
-    InlineSyncPolicy(AtomicBoolean somebodyWaits, long electionTimeoutNanos) {
-        this.somebodyWaits = somebodyWaits;
-        this.quickNanos = electionTimeoutNanos / QUICK_PART;
-        this.smoothedNanos = 2 * quickNanos; // Assume a slow disk until syncs have been measured.
+    InlineSyncPolicy(AtomicBoolean inlineSyncActive, long electionTimeoutNanos) {
+        this.inlineSyncActive = inlineSyncActive;
+        this.fastSyncNanos = electionTimeoutNanos / FAST_SYNCS_PER_ELECTION_TIMEOUT;
+        this.smoothedNanos = 2 * fastSyncNanos; // Assume a slow disk until syncs have been measured.
     }
 
-    /** Tries to acquire the permit to write {@code batch} on the loop. {@link #end} releases the permit. */
-    boolean begin(PersistBatch batch) {
-        return smoothedNanos <= quickNanos && isSmall(batch) && somebodyWaits.compareAndSet(false, true);
+    /** Tries to acquire the permit to write {@code batch} on the loop. {@link #release} releases the permit. */
+    boolean tryAcquire(PersistBatch batch) {
+        return smoothedNanos <= fastSyncNanos && isSmall(batch) && inlineSyncActive.compareAndSet(false, true);
     }
 
-    void end() {
-        somebodyWaits.set(false);
+    void release() {
+        inlineSyncActive.set(false);
     }
 
     private static boolean isSmall(PersistBatch batch) {
@@ -66,11 +66,11 @@ final class InlineSyncPolicy {
     /**
      * Adds a completed sync to the moving average of the disk's latency.
      *
-     * @param tookNanos the duration of the write and the sync together
+     * @param elapsedNanos the duration of the write and the sync together
      * @param rollIsSlow whether the next segment is not preallocated yet; creating it would block the loop too long
      */
-    void onSynced(long tookNanos, boolean rollIsSlow) {
-        long smoothed = smoothedNanos + (tookNanos - smoothedNanos) / SMOOTHING;
-        smoothedNanos = rollIsSlow ? Math.max(smoothed, 2 * quickNanos) : smoothed;
+    void onSynced(long elapsedNanos, boolean rollIsSlow) {
+        long smoothed = smoothedNanos + (elapsedNanos - smoothedNanos) / SMOOTHING;
+        smoothedNanos = rollIsSlow ? Math.max(smoothed, 2 * fastSyncNanos) : smoothed;
     }
 }

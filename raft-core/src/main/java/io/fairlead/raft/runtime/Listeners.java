@@ -7,5 +7,5 @@ import java.util.function.Consumer;
 @FunctionalInterface
 interface Listeners {
     /** Delivers an event to all listeners, even if one of them throws. */
-    void tell(Consumer<RaftListener> event);
+    void notifyListeners(Consumer<RaftListener> event);
 }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.core.PersistBatch;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryKind;
@@ -44,48 +44,48 @@ final class LogWriter {
     private final GroupWorkers workers;
     private final long prepareEveryBytes;
     private final Stage<PersistBatch> stage;
-    private final InlineSyncPolicy loopWaits;
+    private final InlineSyncPolicy inlineSync;
     private long bytes;
     private long preparedAtBytes;
     private boolean failed;
     private long lastNumber;
-    private final Notes notes;
-    private boolean forgetsLosses;
+    private final MetadataStore metadata;
+    private boolean mustClearRepairMarkers;
     private @Nullable Entry newConfiguration;
 
     /** Updates the metadata files that accompany the log. Each change is durable when its method returns. */
-    interface Notes {
+    interface MetadataStore {
         /** Deletes the repair markers, because the member has recovered all data that it had lost. */
-        void forgetLosses() throws IOException;
+        void clearRepairMarkers() throws IOException;
 
         /** Records the newest configuration whose log entry has been synced. */
-        void holds(ConfigurationAt newest) throws IOException;
+        void recordNewestConfiguration(ConfigurationAt newest) throws IOException;
     }
 
     /**
      * Creates the log writer of a group.
      *
      * @param workers provides the log writer's worker, the loop, and the worker that preallocates segments
-     * @param loopWaits decides when the loop may write and sync the log itself
+     * @param inlineSync decides when the loop may write and sync the log itself
      * @param segmentBytes the size of a log segment
      * @param persisted receives the number of the newest durable batch, on the worker that wrote it
-     * @param isWhole whether the member needs no repair; if so, leftover markers are deleted after the first sync
+     * @param isIntact whether the member needs no repair; if so, leftover markers are deleted after the first sync
      */
     LogWriter(
             long groupId,
             LogStore log,
             Transport transport,
             GroupWorkers workers,
-            InlineSyncPolicy loopWaits,
+            InlineSyncPolicy inlineSync,
             long segmentBytes,
             LongConsumer persisted,
             FailureHandler failures,
             Clock clock,
             Listeners listeners,
-            Notes notes,
-            boolean isWhole) {
-        this.notes = notes;
-        this.forgetsLosses = isWhole;
+            MetadataStore metadata,
+            boolean isIntact) {
+        this.metadata = metadata;
+        this.mustClearRepairMarkers = isIntact;
         this.groupId = groupId;
         this.log = log;
         this.transport = transport;
@@ -94,7 +94,7 @@ final class LogWriter {
         this.clock = clock;
         this.listeners = listeners;
         this.workers = workers;
-        this.loopWaits = loopWaits;
+        this.inlineSync = inlineSync;
         this.prepareEveryBytes = segmentBytes / 128; // This is half the size of the first segment after a start.
         this.stage = new Stage<>(workers.logWriter(), this::write);
     }
@@ -102,19 +102,19 @@ final class LogWriter {
     /**
      * Queues a batch for writing. The loop must call this in the order of the batch numbers.
      *
-     * @param mayHoldUp whether the loop may block to write the batch itself
+     * @param mayWriteInline whether the loop may block to write the batch itself
      */
-    void offer(PersistBatch batch, boolean mayHoldUp) {
-        stage.leave(batch);
-        if (!mayHoldUp || !loopWaits.begin(batch)) {
+    void offer(PersistBatch batch, boolean mayWriteInline) {
+        stage.offerWithoutWakeUp(batch);
+        if (!mayWriteInline || !inlineSync.tryAcquire(batch)) {
             stage.schedule();
-        } else if (!stage.scheduleOn(workers.loop(), loopWaits::end)) {
-            loopWaits.end();
+        } else if (!stage.scheduleOn(workers.loop(), inlineSync::release)) {
+            inlineSync.release();
         }
     }
 
     /** Closes the log after any write in progress, and then calls {@code done} with the error, or with null. */
-    void close(Completion done) {
+    void close(CompletionCallback done) {
         // Go through the loop first, so that a write that is scheduled there finishes before the log closes. Batches
         // that are still queued may be dropped, which is safe because they were never acknowledged.
         workers.loop()
@@ -126,7 +126,7 @@ final class LogWriter {
                     } catch (IOException e) {
                         error = e;
                     }
-                    done.completed(error);
+                    done.onComplete(error);
                 }));
     }
 
@@ -142,7 +142,7 @@ final class LogWriter {
             return;
         }
         try {
-            long begun = clock.nanoTime();
+            long startNanos = clock.nanoTime();
             boolean sync = false;
             int entries = 0;
             long bytesBefore = bytes;
@@ -152,20 +152,20 @@ final class LogWriter {
                     throw new IllegalStateException("batch " + batch.number() + " follows batch " + lastNumber);
                 }
                 lastNumber = batch.number();
-                forgetsLosses |= batch.endsRepair();
+                mustClearRepairMarkers |= batch.endsRepair();
                 if (batch.mustSync() || batch.hardState() != null) {
                     log.append(new LogStore.Write(
                             batch.reset(), batch.truncateFrom(), batch.entries(), batch.hardState()));
                     sync |= batch.mustSync();
                     entries += batch.entries().size();
-                    lookAt(batch.entries());
+                    trackAppendedEntries(batch.entries());
                 }
             }
             if (sync) {
-                sync(begun, entries, bytes - bytesBefore);
+                sync(startNanos, entries, bytes - bytesBefore);
             }
             for (int i = 0; i < batches.size(); i++) {
-                for (RaftMessage message : batches.get(i).afterwards()) {
+                for (RaftMessage message : batches.get(i).messagesAfterSync()) {
                     transport.send(groupId, message);
                 }
             }
@@ -173,7 +173,7 @@ final class LogWriter {
             prepareNextSegment();
         } catch (Throwable e) {
             failed = true;
-            failures.failed("the log could not be written", e);
+            failures.onFatalError("the log could not be written", e);
         }
     }
 
@@ -181,24 +181,26 @@ final class LogWriter {
      * Syncs the log, and then updates the metadata files. If the repair markers were deleted first, a crash would let
      * the member vote without the entries that it had lost, and so elect a leader that lacks them (§5.4.1).
      */
-    private void sync(long begun, int entries, long written) throws IOException {
+    private void sync(long startNanos, int entries, long written) throws IOException {
         long writtenAt = clock.nanoTime();
         log.sync();
         long syncedAt = clock.nanoTime();
-        loopWaits.onSynced(syncedAt - begun, log.needsNextSegment());
-        listeners.tell(listener -> listener.onLogSynced(entries, written, writtenAt - begun, syncedAt - writtenAt));
-        if (forgetsLosses) {
-            forgetsLosses = false;
-            notes.forgetLosses();
+        inlineSync.onSynced(syncedAt - startNanos, log.needsNextSegment());
+        listeners.notifyListeners(
+                listener -> listener.onLogSynced(entries, written, writtenAt - startNanos, syncedAt - writtenAt));
+        if (mustClearRepairMarkers) {
+            mustClearRepairMarkers = false;
+            metadata.clearRepairMarkers();
         }
         Entry configuration = newConfiguration;
         if (configuration != null) {
             newConfiguration = null;
-            notes.holds(new ConfigurationAt(configuration.id(), Configuration.decode(configuration.payload())));
+            metadata.recordNewestConfiguration(
+                    new ConfigurationAt(configuration.id(), Configuration.decode(configuration.payload())));
         }
     }
 
-    private void lookAt(List<Entry> entries) {
+    private void trackAppendedEntries(List<Entry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             bytes += entry.encodedLength();

@@ -18,26 +18,26 @@ final class Memberships {
      *
      * @throws IllegalArgumentException if a member is listed twice
      */
-    static Configuration toConfiguration(Membership membership, Configuration present) {
+    static Configuration toConfiguration(Membership membership, Configuration current) {
         List<Member> members = new ArrayList<>();
         SortedSet<Long> voters = new TreeSet<>();
         SortedSet<Long> learners = new TreeSet<>();
         for (Member member : membership.voters()) {
-            members.add(known(member, present));
+            members.add(withKnownIncarnation(member, current));
             voters.add(member.id());
         }
         for (Member member : membership.learners()) {
-            members.add(known(member, present));
+            members.add(withKnownIncarnation(member, current));
             learners.add(member.id());
         }
         return new Configuration(
                 members, voters, new TreeSet<>(), learners, new TreeSet<>(), false, membership.leaderLease());
     }
 
-    private static Member known(Member member, Configuration present) {
+    private static Member withKnownIncarnation(Member member, Configuration current) {
         long incarnation = member.incarnation() != 0
                 ? member.incarnation()
-                : present.member(member.id()).map(Member::incarnation).orElse(0L);
+                : current.member(member.id()).map(Member::incarnation).orElse(0L);
         return new Member(member.id(), member.address(), incarnation, member.priority());
     }
 }

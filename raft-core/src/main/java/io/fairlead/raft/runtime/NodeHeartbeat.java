@@ -19,32 +19,32 @@ import java.util.function.Supplier;
  * <p>A heartbeat is sent only after every loop has run since the previous one, so that the other loops cannot mask a
  * hung one.
  *
- * <p><b>Threads:</b> the first loop owns all state. Any thread may call {@link #onSignOfLife}, {@link #introduce} and
- * {@link #renew}.
+ * <p><b>Threads:</b> the first loop owns all state. Any thread may call {@link #onHeartbeat}, {@link #reportNodesTo} and
+ * {@link #renewProcessRunId}.
  */
 final class NodeHeartbeat {
     private final long self;
     private final long intervalNanos;
-    private final long silenceNanos;
+    private final long nodeTimeoutNanos;
     private final Worker worker;
     private final Supplier<Collection<Worker>> loops;
-    private final Bundler bundler;
-    private final Peers peers;
+    private final HeartbeatBundler bundler;
+    private final PeerRegistry peers;
     private final Supplier<Collection<? extends Group<?>>> groups;
     private final Clock clock;
     private final LongSupplier randomness;
 
-    private final TreeMap<Long, Heard> nodes = new TreeMap<>();
-    private long life;
-    private long beats;
+    private final TreeMap<Long, LastHeartbeat> nodes = new TreeMap<>();
+    private long processRun;
+    private long lastSequence;
     private long dueNanos;
-    private boolean everyLoopHadItsTurn = true;
+    private boolean allLoopsResponded = true;
     private volatile boolean stopped;
 
     /** The latest heartbeat from a node, and whether the node has timed out since. */
-    private record Heard(long life, long beat, long atNanos, boolean isSilent) {
-        long lifeNow() {
-            return isSilent ? 0 : life;
+    private record LastHeartbeat(long processRun, long onHeartbeatTimer, long atNanos, boolean timedOut) {
+        long processRunIfAlive() {
+            return timedOut ? 0 : processRun;
         }
     }
 
@@ -59,15 +59,15 @@ final class NodeHeartbeat {
             long electionTimeoutNanos,
             Worker worker,
             Supplier<Collection<Worker>> loops,
-            Bundler bundler,
-            Peers peers,
+            HeartbeatBundler bundler,
+            PeerRegistry peers,
             Supplier<Collection<? extends Group<?>>> groups,
             Clock clock,
             LongSupplier randomness) {
         this.self = self;
         this.intervalNanos = intervalNanos;
         // Checks run once per interval, so this detects a failed node within one election timeout.
-        this.silenceNanos = electionTimeoutNanos - intervalNanos;
+        this.nodeTimeoutNanos = electionTimeoutNanos - intervalNanos;
         this.worker = worker;
         this.loops = loops;
         this.bundler = bundler;
@@ -75,15 +75,15 @@ final class NodeHeartbeat {
         this.groups = groups;
         this.clock = clock;
         this.randomness = randomness;
-        this.life = newLife();
+        this.processRun = newProcessRunId();
     }
 
-    private long newLife() {
+    private long newProcessRunId() {
         return randomness.getAsLong() | 1;
     }
 
     void start() {
-        worker.execute(() -> scheduleNext(clock.nanoTime()));
+        worker.execute(() -> scheduleHeartbeat(clock.nanoTime()));
     }
 
     void stop() {
@@ -91,82 +91,82 @@ final class NodeHeartbeat {
     }
 
     /** Sends the current status of all known nodes to a newly opened group. */
-    void introduce(Group<?> group) {
+    void reportNodesTo(Group<?> group) {
         worker.execute(() -> {
-            group.onNode(self, life, 0);
-            nodes.forEach((member, heard) -> group.onNode(member, heard.lifeNow(), heard.atNanos()));
+            group.onNodeStatus(self, processRun, 0);
+            nodes.forEach((member, last) -> group.onNodeStatus(member, last.processRunIfAlive(), last.atNanos()));
         });
     }
 
     /** Picks a new process run ID after a group has stopped, so that quiescent followers check their leaders again. */
-    void renew() {
+    void renewProcessRunId() {
         worker.execute(() -> {
-            life = newLife();
-            tell(group -> group.onNode(self, life, 0));
+            processRun = newProcessRunId();
+            notifyGroups(group -> group.onNodeStatus(self, processRun, 0));
         });
     }
 
     /** Records a heartbeat from another node. Duplicate and reordered heartbeats are ignored. */
-    void onSignOfLife(long member, long itsLife, long itsBeat) {
+    void onHeartbeat(long member, long senderRun, long sequence) {
         worker.execute(() -> {
             long now = clock.nanoTime();
-            Heard before = nodes.get(member);
-            if (before != null && before.life() == itsLife && itsBeat <= before.beat()) {
+            LastHeartbeat before = nodes.get(member);
+            if (before != null && before.processRun() == senderRun && sequence <= before.onHeartbeatTimer()) {
                 return;
             }
-            nodes.put(member, new Heard(itsLife, itsBeat, now, false));
-            if (before == null || before.lifeNow() != itsLife) {
-                tell(group -> group.onNode(member, itsLife, before == null ? now : before.atNanos()));
+            nodes.put(member, new LastHeartbeat(senderRun, sequence, now, false));
+            if (before == null || before.processRunIfAlive() != senderRun) {
+                notifyGroups(group -> group.onNodeStatus(member, senderRun, before == null ? now : before.atNanos()));
             }
         });
     }
 
-    private void beat() {
+    private void onHeartbeatTimer() {
         if (stopped) {
             return;
         }
         long now = clock.nanoTime();
-        if (now - dueNanos > silenceNanos / 2) {
+        if (now - dueNanos > nodeTimeoutNanos / 2) {
             nodes.replaceAll(
-                    (member, heard) -> // This process was paused, so restart each node's timeout.
-                    new Heard(heard.life(), heard.beat(), now, heard.isSilent()));
+                    (member, last) -> // This process was paused, so restart each node's timeout.
+                    new LastHeartbeat(last.processRun(), last.onHeartbeatTimer(), now, last.timedOut()));
         }
-        lookForSilence(now);
-        if (everyLoopHadItsTurn) {
-            everyLoopHadItsTurn = false;
-            beats++;
-            peers.members().forEach(member -> bundler.offerSignOfLife(member, life, beats));
-            visit(List.copyOf(loops.get()).iterator());
+        detectNodeTimeouts(now);
+        if (allLoopsResponded) {
+            allLoopsResponded = false;
+            lastSequence++;
+            peers.members().forEach(member -> bundler.offerNodeHeartbeat(member, processRun, lastSequence));
+            probeLoops(List.copyOf(loops.get()).iterator());
         }
-        scheduleNext(now);
+        scheduleHeartbeat(now);
     }
 
-    private void lookForSilence(long now) {
-        for (Map.Entry<Long, Heard> each : nodes.entrySet()) {
+    private void detectNodeTimeouts(long now) {
+        for (Map.Entry<Long, LastHeartbeat> each : nodes.entrySet()) {
             long member = each.getKey();
-            Heard heard = each.getValue();
-            if (!heard.isSilent() && now - heard.atNanos() > silenceNanos) {
-                each.setValue(new Heard(heard.life(), heard.beat(), heard.atNanos(), true));
-                tell(group -> group.onNode(member, 0, heard.atNanos()));
+            LastHeartbeat last = each.getValue();
+            if (!last.timedOut() && now - last.atNanos() > nodeTimeoutNanos) {
+                each.setValue(new LastHeartbeat(last.processRun(), last.onHeartbeatTimer(), last.atNanos(), true));
+                notifyGroups(group -> group.onNodeStatus(member, 0, last.atNanos()));
             }
         }
     }
 
-    private void visit(Iterator<Worker> others) {
+    private void probeLoops(Iterator<Worker> others) {
         if (others.hasNext()) {
-            others.next().execute(() -> visit(others));
+            others.next().execute(() -> probeLoops(others));
         } else {
-            worker.execute(() -> everyLoopHadItsTurn = true);
+            worker.execute(() -> allLoopsResponded = true);
         }
     }
 
     /** Schedules the next node heartbeat for the same instant as the groups' heartbeats, so that they share a frame. */
-    private void scheduleNext(long now) {
+    private void scheduleHeartbeat(long now) {
         dueNanos = now - Math.floorMod(now, intervalNanos) + intervalNanos;
-        worker.schedule(dueNanos - now, this::beat);
+        worker.schedule(dueNanos - now, this::onHeartbeatTimer);
     }
 
-    private void tell(Consumer<Group<?>> word) {
-        groups.get().forEach(word);
+    private void notifyGroups(Consumer<Group<?>> notification) {
+        groups.get().forEach(notification);
     }
 }

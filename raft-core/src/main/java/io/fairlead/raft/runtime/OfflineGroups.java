@@ -1,6 +1,6 @@
 package io.fairlead.raft.runtime;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -51,20 +51,20 @@ public final class OfflineGroups {
         return groupId == 0 ? ROOT : ROOT + "/" + Long.toUnsignedString(groupId);
     }
 
-    private static SortedMap<Long, String> directories(Disk disk) throws IOException {
+    private static SortedMap<Long, String> findGroupDirectories(Disk disk) throws IOException {
         SortedMap<Long, String> found = new TreeMap<>(Long::compareUnsigned);
-        if (isGroup(disk, ROOT)) {
+        if (isGroupDirectory(disk, ROOT)) {
             found.put(0L, ROOT);
         }
         for (String name : disk.list(ROOT)) {
-            if (name.matches("[1-9][0-9]*") && isGroup(disk, ROOT + "/" + name)) {
+            if (name.matches("[1-9][0-9]*") && isGroupDirectory(disk, ROOT + "/" + name)) {
                 found.put(Long.parseUnsignedLong(name), ROOT + "/" + name);
             }
         }
         return found;
     }
 
-    private static boolean isGroup(Disk disk, String directory) throws IOException {
+    private static boolean isGroupDirectory(Disk disk, String directory) throws IOException {
         return disk.exists(directory + "/configuration")
                 || disk.list(directory + "/log").stream().anyMatch(name -> name.endsWith(".log"));
     }
@@ -74,16 +74,16 @@ public final class OfflineGroups {
      *
      * @param <T> the type of that representation
      */
-    public interface Found<T> {
+    public interface GroupStateFactory<T> {
         /** Creates the description of one group. {@code Survivor.GroupState} documents the parameters. */
-        T of(
+        T create(
                 long groupId,
                 EntryId last,
                 long term,
                 long commitIndex,
                 Configuration configuration,
                 Standing standing,
-                String damage);
+                String corruption);
     }
 
     /**
@@ -91,31 +91,34 @@ public final class OfflineGroups {
      *
      * @throws IOException if the disk fails, or a file other than a log is corrupt
      */
-    public static <T> List<T> look(Disk disk, Found<T> made) throws IOException {
+    public static <T> List<T> inspectGroups(Disk disk, GroupStateFactory<T> factory) throws IOException {
         List<T> states = new ArrayList<>();
-        for (Map.Entry<Long, String> group : directories(disk).entrySet()) {
-            states.add(look(disk, group.getKey(), group.getValue(), made));
+        for (Map.Entry<Long, String> group : findGroupDirectories(disk).entrySet()) {
+            states.add(inspectGroup(disk, group.getKey(), group.getValue(), factory));
         }
         return states;
     }
 
-    private static <T> T look(Disk disk, long groupId, String directory, Found<T> made) throws IOException {
-        Recovered found = new LogInspector(disk, directory + "/log").recovered();
+    private static <T> T inspectGroup(Disk disk, long groupId, String directory, GroupStateFactory<T> factory)
+            throws IOException {
+        Recovered found = new LogInspector(disk, directory + "/log").readRecoveredState();
         try (SnapshotStore snapshots = new FileStores().openSnapshots(disk, directory + "/snapshot")) {
-            Known known = Known.of(disk, directory, found, snapshots);
-            Optional<Standing> noted = new StandingFile(disk, directory).read();
-            Damage damage = found.damage();
-            String what = damage != null
-                    ? damage.what()
-                    : known.isGone() && noted.isEmpty() ? "the log in " + directory + "/log is missing" : "";
-            return made.of(
+            StoredState stored = StoredState.load(disk, directory, found, snapshots);
+            Optional<Standing> storedStanding = new RepairStateFile(disk, directory).read();
+            Damage corruption = found.damage();
+            String problem = corruption != null
+                    ? corruption.what()
+                    : stored.isLogMissing() && storedStanding.isEmpty()
+                            ? "the log in " + directory + "/log is missing"
+                            : "";
+            return factory.create(
                     groupId,
-                    known.last,
-                    Math.max(known.hardState.term(), known.last.term()),
-                    Math.min(known.hardState.commitIndex(), known.last.index()),
-                    known.configuration,
-                    noted.orElse(Standing.WHOLE),
-                    what);
+                    stored.last,
+                    Math.max(stored.hardState.term(), stored.last.term()),
+                    Math.min(stored.hardState.commitIndex(), stored.last.index()),
+                    stored.configuration,
+                    storedStanding.orElse(Standing.WHOLE),
+                    problem);
         }
     }
 
@@ -124,23 +127,28 @@ public final class OfflineGroups {
      *
      * @param reset the snapshot's last entry if the log must restart after it, or null if the log matches the snapshot
      */
-    private record Known(
-            EntryId last, @Nullable EntryId reset, HardState hardState, Configuration configuration, boolean isGone) {
-        static Known of(Disk disk, String directory, Recovered found, SnapshotStore snapshots) throws IOException {
+    private record StoredState(
+            EntryId last,
+            @Nullable EntryId reset,
+            HardState hardState,
+            Configuration configuration,
+            boolean isLogMissing) {
+        static StoredState load(Disk disk, String directory, Recovered found, SnapshotStore snapshots)
+                throws IOException {
             @Nullable SnapshotMeta snapshot = snapshots.latest().orElse(null);
             Optional<ConfigurationAt> written =
-                    ConfigurationFile.ofBeginning(disk, directory).read();
+                    ConfigurationFile.forLogStart(disk, directory).read();
             ConfigurationAt base = written.orElseGet(() -> new ConfigurationAt(EntryId.ZERO, Configuration.empty()));
-            boolean gone = found.last().index() == 0 && found.hardState().equals(HardState.INITIAL);
-            if (snapshot == null || Recovery.holds(found, snapshot.lastIncluded())) {
-                return new Known(
+            boolean logMissing = found.last().index() == 0 && found.hardState().equals(HardState.INITIAL);
+            if (snapshot == null || Recovery.logCoversEntry(found, snapshot.lastIncluded())) {
+                return new StoredState(
                         found.last(),
                         null,
                         found.hardState(),
-                        Recovery.newest(base, snapshot, found).configuration(),
-                        gone);
+                        Recovery.newestConfiguration(base, snapshot, found).configuration(),
+                        logMissing);
             }
-            return new Known(
+            return new StoredState(
                     snapshot.lastIncluded(),
                     snapshot.lastIncluded(),
                     found.hardState(),
@@ -157,20 +165,20 @@ public final class OfflineGroups {
      * @return the member file, with the recovery marked as finished
      * @throws IOException if the disk fails, or a log has become corrupt since the recovery began
      */
-    public static MemberFile finish(Disk disk, Stores stores, MemberFile member) throws IOException {
-        if (!member.unfinished()) {
+    public static MemberFile finishDisasterRecovery(Disk disk, Stores stores, MemberFile member) throws IOException {
+        if (!member.recoveryPending()) {
             return member;
         }
-        for (Map.Entry<Long, String> group : directories(disk).entrySet()) {
-            force(disk, stores, member, group.getKey(), group.getValue());
+        for (Map.Entry<Long, String> group : findGroupDirectories(disk).entrySet()) {
+            forceSingleVoter(disk, stores, member, group.getKey(), group.getValue());
         }
-        MemberFile finished = member.finished();
+        MemberFile finished = member.withRecoveryFinished();
         finished.write(disk);
         log.warn("disaster recovery finished: {} is now the only voter of all its groups", member);
         return finished;
     }
 
-    private static void force(Disk disk, Stores stores, MemberFile member, long groupId, String directory)
+    private static void forceSingleVoter(Disk disk, Stores stores, MemberFile member, long groupId, String directory)
             throws IOException {
         Stores.LogSettings settings = new Stores.LogSettings(
                 SEGMENT_BYTES,
@@ -182,21 +190,21 @@ public final class OfflineGroups {
         try (LogStore entries = stores.openLog(disk, directory + "/log", settings);
                 SnapshotStore snapshots = stores.openSnapshots(disk, directory + "/snapshot")) {
             Recovered found = entries.recovered();
-            Damage damage = found.damage();
-            if (damage != null) {
-                throw new IOException("the recovery of group " + groupId + " cannot be finished: " + damage.what());
+            Damage corruption = found.damage();
+            if (corruption != null) {
+                throw new IOException("the recovery of group " + groupId + " cannot be finished: " + corruption.what());
             }
-            if (!isForced(found, member.clusterId())) {
-                Known known = Known.of(disk, directory, found, snapshots);
-                entries.append(forced(known, member));
+            if (!endsWithForcedConfiguration(found, member.clusterId())) {
+                StoredState stored = StoredState.load(disk, directory, found, snapshots);
+                entries.append(singleVoterWrite(stored, member));
                 entries.sync();
             }
         }
         // Leave repair mode: any lost votes or acknowledgments were given to members that are now removed.
-        new StandingFile(disk, directory).delete();
+        new RepairStateFile(disk, directory).delete();
     }
 
-    private static boolean isForced(Recovered found, long clusterId) {
+    private static boolean endsWithForcedConfiguration(Recovered found, long clusterId) {
         List<Entry> tail = found.tail();
         Entry last = tail.isEmpty() ? Entry.noOp() : tail.get(tail.size() - 1);
         return last.kind() == EntryKind.CONFIGURATION && last.source() == clusterId;
@@ -206,27 +214,27 @@ public final class OfflineGroups {
      * Returns a log write that starts a new term and makes this member the only voter. The configuration takes effect
      * as soon as it is in the log (§6).
      */
-    private static LogStore.Write forced(Known known, MemberFile member) {
-        long term = Math.max(known.hardState.term(), known.last.term()) + 1;
-        Configuration before = known.configuration;
+    private static LogStore.Write singleVoterWrite(StoredState stored, MemberFile member) {
+        long term = Math.max(stored.hardState.term(), stored.last.term()) + 1;
+        Configuration before = stored.configuration;
         Member self = before.member(member.memberId()).orElseGet(() -> Member.of(member.memberId(), ""));
-        Member alone = new Member(
+        Member soleVoter = new Member(
                 self.id(), self.address(), member.incarnation(), Math.max(self.priority(), Member.DEFAULT_PRIORITY));
         SortedSet<Long> ids = new TreeSet<>(List.of(self.id()));
         SortedSet<Long> none = new TreeSet<>();
         Configuration configuration = new Configuration(
-                List.of(alone), ids, none, none, none, false, before.leaderLease(), before.sessions());
+                List.of(soleVoter), ids, none, none, none, false, before.leaderLease(), before.sessions());
         // The entry's source is the new cluster ID, so that a recovery that is repeated after a crash recognizes it.
         Entry entry = Entry.proposal(
                         EntryKind.CONFIGURATION, member.clusterId(), 1, ByteBuffer.wrap(configuration.encode()))
-                .stamp(term, known.last.index() + 1);
-        long commitIndex = known.reset == null
-                ? known.hardState.commitIndex()
-                : Math.max(known.hardState.commitIndex(), known.reset.index());
+                .stamp(term, stored.last.index() + 1);
+        long commitIndex = stored.reset == null
+                ? stored.hardState.commitIndex()
+                : Math.max(stored.hardState.commitIndex(), stored.reset.index());
         return new LogStore.Write(
-                known.reset,
+                stored.reset,
                 0,
                 List.of(entry),
-                new HardState(term, member.memberId(), Math.min(commitIndex, known.last.index())));
+                new HardState(term, member.memberId(), Math.min(commitIndex, stored.last.index())));
     }
 }

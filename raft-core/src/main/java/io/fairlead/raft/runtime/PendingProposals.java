@@ -22,28 +22,28 @@ import org.jspecify.annotations.Nullable;
  * expired ones.
  *
  * <p><b>Memory:</b> bounded by {@code maxPendingProposals} and {@code maxPendingBytes}. The ring has at most
- * {@value #MAX_PLACES} slots.
+ * {@value #MAX_SLOTS} slots.
  */
 final class PendingProposals<R> {
-    private static final int MAX_PLACES = 1024;
+    private static final int MAX_SLOTS = 1024;
 
     private final int capacity;
     private final long maxBytes;
-    private final AtomicReferenceArray<@Nullable Proposal<R>> places;
-    private final ConcurrentHashMap<Long, Proposal<R>> displaced = new ConcurrentHashMap<>();
+    private final AtomicReferenceArray<@Nullable Proposal<R>> slots;
+    private final ConcurrentHashMap<Long, Proposal<R>> overflow = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong lastSequence = new AtomicLong();
-    private final LongAdder refused = new LongAdder();
+    private final LongAdder rejections = new LongAdder();
 
     PendingProposals(int capacity, long maxBytes) {
         this.capacity = capacity;
         this.maxBytes = maxBytes;
-        this.places = new AtomicReferenceArray<>(Math.min(MAX_PLACES, Math.max(1, Integer.highestOneBit(capacity))));
+        this.slots = new AtomicReferenceArray<>(Math.min(MAX_SLOTS, Math.max(1, Integer.highestOneBit(capacity))));
     }
 
-    private int placeOf(long sequence) {
-        return (int) (sequence & (places.length() - 1));
+    private int slotOf(long sequence) {
+        return (int) (sequence & (slots.length() - 1));
     }
 
     /** Returns a sequence number that has not been used since the group was opened. */
@@ -55,59 +55,59 @@ final class PendingProposals<R> {
     boolean add(Proposal<R> proposal) {
         long before = bytes.getAndAdd(proposal.bytes);
         if (count.incrementAndGet() > capacity || (before > 0 && before + proposal.bytes > maxBytes)) {
-            uncount(proposal);
-            refused();
+            releaseCapacity(proposal);
+            recordRejection();
             return false;
         }
         if (get(proposal.sequence) != null) {
-            uncount(proposal);
+            releaseCapacity(proposal);
             throw new IllegalArgumentException("proposal " + proposal.sequence + " was already proposed");
         }
         put(proposal);
         return true;
     }
 
-    private void uncount(Proposal<R> proposal) {
+    private void releaseCapacity(Proposal<R> proposal) {
         count.decrementAndGet();
         bytes.addAndGet(-proposal.bytes);
     }
 
     private void put(Proposal<R> proposal) {
-        if (!places.compareAndSet(placeOf(proposal.sequence), null, proposal)) {
-            displaced.put(proposal.sequence, proposal);
+        if (!slots.compareAndSet(slotOf(proposal.sequence), null, proposal)) {
+            overflow.put(proposal.sequence, proposal);
         }
     }
 
     /** Removes and returns a proposal. Returns null if it is unknown or another thread has removed it. */
     @Nullable Proposal<R> remove(long sequence) {
-        Proposal<R> proposal = take(sequence);
+        Proposal<R> proposal = removeFromTable(sequence);
         if (proposal != null) {
-            uncount(proposal);
+            releaseCapacity(proposal);
         }
         return proposal;
     }
 
-    private @Nullable Proposal<R> take(long sequence) {
-        int place = placeOf(sequence);
-        Proposal<R> proposal = places.get(place);
+    private @Nullable Proposal<R> removeFromTable(long sequence) {
+        int slot = slotOf(sequence);
+        Proposal<R> proposal = slots.get(slot);
         if (proposal != null && proposal.sequence == sequence) {
-            return places.compareAndSet(place, proposal, null) ? proposal : null;
+            return slots.compareAndSet(slot, proposal, null) ? proposal : null;
         }
-        return displaced.isEmpty() ? null : displaced.remove(sequence);
+        return overflow.isEmpty() ? null : overflow.remove(sequence);
     }
 
     /** Returns the pending proposal with this sequence number, or null. */
     @Nullable Proposal<R> get(long sequence) {
-        Proposal<R> proposal = places.get(placeOf(sequence));
+        Proposal<R> proposal = slots.get(slotOf(sequence));
         if (proposal != null && proposal.sequence == sequence) {
             return proposal;
         }
-        return displaced.isEmpty() ? null : displaced.get(sequence);
+        return overflow.isEmpty() ? null : overflow.get(sequence);
     }
 
     /** Gives a pending proposal a new sequence number, or returns false if it has completed. Called by the loop. */
     boolean renumber(Proposal<R> proposal, long sequence) {
-        if (take(proposal.sequence) == null) {
+        if (removeFromTable(proposal.sequence) == null) {
             return false;
         }
         proposal.sequence = sequence;
@@ -116,13 +116,13 @@ final class PendingProposals<R> {
     }
 
     /** Counts a proposal that was rejected because of overload. */
-    void refused() {
-        refused.increment();
+    void recordRejection() {
+        rejections.increment();
     }
 
     /** Returns the total number of proposals that were rejected because of overload. */
-    long refusedSoFar() {
-        return refused.sum();
+    long rejectionCount() {
+        return rejections.sum();
     }
 
     boolean isEmpty() {
@@ -139,21 +139,21 @@ final class PendingProposals<R> {
     }
 
     /** Returns the proposals that have timed out at {@code now}, sorted by sequence number. */
-    List<Proposal<R>> dueBy(long now) {
-        return isEmpty() ? List.of() : inOrder(proposal -> proposal.deadlineNanos - now <= 0);
+    List<Proposal<R>> expiredAt(long now) {
+        return isEmpty() ? List.of() : sortedBySequence(proposal -> proposal.deadlineNanos - now <= 0);
     }
 
     /** Returns all pending proposals, sorted by sequence number. */
-    List<Proposal<R>> inOrder() {
-        return inOrder(proposal -> true);
+    List<Proposal<R>> sortedBySequence() {
+        return sortedBySequence(proposal -> true);
     }
 
-    private List<Proposal<R>> inOrder(Predicate<Proposal<R>> wanted) {
-        List<Proposal<R>> found = new ArrayList<>(displaced.values());
-        found.removeIf(wanted.negate());
-        for (int i = 0; i < places.length(); i++) {
-            Proposal<R> proposal = places.get(i);
-            if (proposal != null && wanted.test(proposal)) {
+    private List<Proposal<R>> sortedBySequence(Predicate<Proposal<R>> filter) {
+        List<Proposal<R>> found = new ArrayList<>(overflow.values());
+        found.removeIf(filter.negate());
+        for (int i = 0; i < slots.length(); i++) {
+            Proposal<R> proposal = slots.get(i);
+            if (proposal != null && filter.test(proposal)) {
                 found.add(proposal);
             }
         }

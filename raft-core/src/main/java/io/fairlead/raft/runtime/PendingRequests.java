@@ -18,15 +18,15 @@ final class PendingRequests<R> {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final RaftServer server;
-    private final Proposals<R> proposals;
-    private final Reads reads;
-    private final LeaderRequests questions;
-    private final ProposalBatcher gathering = new ProposalBatcher();
+    private final ProposalTracker<R> proposals;
+    private final ReadTracker reads;
+    private final LeaderRequests leaderRequests;
+    private final ProposalBatcher batcher = new ProposalBatcher();
 
-    private final Findings findings;
+    private final LeaderDiagnostics diagnostics;
     private final long retryNanos;
     private final long sweepNanos;
-    private final long leaderPatienceNanos;
+    private final long noLeaderTimeoutNanos;
     private final long requestTimeoutNanos;
     private long retryAtNanos = NEVER;
     private long sweepAtNanos = NEVER;
@@ -37,33 +37,33 @@ final class PendingRequests<R> {
     PendingRequests(
             RaftConfig config,
             RaftServer server,
-            Findings findings,
-            Proposals<R> proposals,
-            Reads reads,
-            LeaderRequests questions) {
+            LeaderDiagnostics diagnostics,
+            ProposalTracker<R> proposals,
+            ReadTracker reads,
+            LeaderRequests leaderRequests) {
         this.server = server;
-        this.findings = findings;
+        this.diagnostics = diagnostics;
         this.proposals = proposals;
         this.reads = reads;
-        this.questions = questions;
-        this.leaderPatienceNanos = config.leaderPatience().toNanos();
+        this.leaderRequests = leaderRequests;
+        this.noLeaderTimeoutNanos = config.leaderPatience().toNanos();
         this.requestTimeoutNanos = config.requestTimeout().toNanos();
         this.retryNanos = Math.max(1_000_000, config.heartbeatInterval().toNanos() / 2);
-        this.sweepNanos = Math.max(1_000_000, leaderPatienceNanos / 16);
+        this.sweepNanos = Math.max(1_000_000, noLeaderTimeoutNanos / 16);
     }
 
     /** Adds a local proposal to the next batch. */
-    void gather(Proposal<?> proposal) {
-        gathering.add(proposal, 1);
+    void addToBatch(Proposal<?> proposal) {
+        batcher.add(proposal, 1);
     }
 
     /** Adds proposals that a follower forwarded to this leader to the next batch. */
-    void gather(ForwardProposals forwarded) {
-        gathering.add(forwarded, forwarded.proposals().size());
+    void addToBatch(ForwardProposals forwarded) {
+        batcher.add(forwarded, forwarded.proposals().size());
         holdsForwarded = true;
     }
 
-    void read(ReadFuture read) {
+    void addRead(ReadFuture read) {
         reads.add(read);
     }
 
@@ -73,15 +73,15 @@ final class PendingRequests<R> {
     }
 
     /** Submits new and retried proposals and reads to the core, after all inputs of a step have been processed. */
-    void ask(long now) {
+    void submitPending(long now) {
         if (leaderChanged && server.leader() != 0) {
             proposals.retry(server, now); // Resubmit older proposals before new ones, to preserve the callers' order.
         }
-        if (gathering.size() > 0) {
-            gathering.release(underWay(), input -> propose(input, now));
-            holdsForwarded &= gathering.size() > 0;
+        if (batcher.size() > 0) {
+            batcher.releaseIfReady(inFlightCount(), input -> propose(input, now));
+            holdsForwarded &= batcher.size() > 0;
         }
-        reads.ask(server, now);
+        reads.requestReadIndex(server, now);
         if (leaderChanged || now >= retryAtNanos) {
             if (server.leader() != 0) {
                 proposals.retry(server, now);
@@ -90,7 +90,7 @@ final class PendingRequests<R> {
             retryAtNanos = NEVER; // Without a leader, the next leader change triggers the retry.
         }
         if (leaderChanged) {
-            questions.onLeader(server.leader());
+            leaderRequests.onLeaderChanged(server.leader());
         }
         if (server.leader() != 0) {
             leaderlessSince = NEVER;
@@ -101,16 +101,16 @@ final class PendingRequests<R> {
     }
 
     /** Returns how many more proposals can join the batch before it must be submitted. */
-    int roomToGather() {
-        return gathering.room(underWay());
+    int remainingBatchCapacity() {
+        return batcher.remainingCapacity(inFlightCount());
     }
 
     /**
      * Returns whether proposals may be waiting for a batch to fill, here or in the inbox. If so, the applier must wake
      * the loop, because its progress can release them.
      */
-    boolean mayGather() {
-        return gathering.size() > 0 || roomToGather() > 0;
+    boolean isBatching() {
+        return batcher.size() > 0 || remainingBatchCapacity() > 0;
     }
 
     /**
@@ -118,13 +118,13 @@ final class PendingRequests<R> {
      * applied, and a leader's entries until they are committed. If the batch contains forwarded proposals, only
      * uncommitted entries count, so that a slow state machine on the leader does not delay followers.
      */
-    private long underWay() {
-        int own = proposals.underWay() - gathering.size();
-        if (!server.leads()) {
-            return own;
+    private long inFlightCount() {
+        int local = proposals.inFlightCount() - batcher.size();
+        if (!server.isLeader()) {
+            return local;
         }
         long uncommitted = server.lastIndex() - server.commitIndex();
-        return holdsForwarded ? uncommitted : Math.max(uncommitted, own);
+        return holdsForwarded ? uncommitted : Math.max(uncommitted, local);
     }
 
     @SuppressWarnings("unchecked") // All proposals of a group have the result type R.
@@ -141,26 +141,29 @@ final class PendingRequests<R> {
         proposals.afterFlush(server.term());
         if (now >= sweepAtNanos) {
             sweepAtNanos = NEVER;
-            Function<Refusal, String> inWords = refusal -> Refusals.inWords(refusal, server, findings, now);
-            long due = now + lostPatience(now);
-            proposals.expire(server.leader(), due, inWords);
-            reads.expire(server.leader(), due, inWords);
-            questions.expire(now);
+            Function<Refusal, String> describeRefusal =
+                    refusal -> RefusalMessages.describe(refusal, server, diagnostics, now);
+            long due = now + timeoutReductionNanos(now);
+            proposals.expireProposals(server.leader(), due, describeRefusal);
+            reads.expireReads(server.leader(), due, describeRefusal);
+            leaderRequests.expireRequests(now);
         }
     }
 
     /**
      * Returns by how many nanoseconds request timeouts are shortened, because no leader has been known for too long.
      */
-    private long lostPatience(long now) {
-        return leaderlessSince != NEVER && now - leaderlessSince >= leaderPatienceNanos
-                ? requestTimeoutNanos - leaderPatienceNanos
+    private long timeoutReductionNanos(long now) {
+        return leaderlessSince != NEVER && now - leaderlessSince >= noLeaderTimeoutNanos
+                ? requestTimeoutNanos - noLeaderTimeoutNanos
                 : 0;
     }
 
     /** Schedules the next retry and timeout check if needed, and returns the earlier time. Called after each step. */
-    long nextDeadlineNanos(long now) {
-        if (retryAtNanos == NEVER && server.leader() != 0 && (proposals.hasHeld() || reads.hasHeld())) {
+    long scheduleNextDeadline(long now) {
+        if (retryAtNanos == NEVER
+                && server.leader() != 0
+                && (proposals.hasQueuedRetries() || reads.hasQueuedRetries())) {
             retryAtNanos = leaderChanged ? now : now + retryNanos;
         }
         if (sweepAtNanos == NEVER && !isEmpty()) {
@@ -170,27 +173,27 @@ final class PendingRequests<R> {
     }
 
     /** Notifies the listeners of how many proposals were rejected because of overload since the last step. */
-    void tellRefused(Events events) {
-        long refused = proposals.takeRefused();
+    void reportRejections(EventDispatcher events) {
+        long refused = proposals.takeRejectionCount();
         if (refused > 0) {
-            events.proposalsRefused(refused);
+            events.onProposalsRejected(refused);
         }
     }
 
     /** Returns whether no proposal, read or request to the leader is pending. */
     boolean isEmpty() {
-        return !awaitEntries() && questions.isEmpty();
+        return !hasProposalsOrReads() && leaderRequests.isEmpty();
     }
 
     /** Returns whether any proposal or read is pending. Unlike {@code askLeader} requests, these depend on the log. */
-    boolean awaitEntries() {
+    boolean hasProposalsOrReads() {
         return !proposals.isEmpty() || !reads.isEmpty();
     }
 
     /** Fails all pending requests because the group is stopping. */
-    void failAll(String why, @Nullable Throwable cause) {
-        proposals.failAll(why, cause);
-        reads.failAll(Proposals.stopped(why, Effect.NONE, cause));
-        questions.failAll(Proposals.stopped(why, Effect.UNKNOWN, cause));
+    void failAll(String reason, @Nullable Throwable cause) {
+        proposals.failAll(reason, cause);
+        reads.failAll(ProposalTracker.stoppedException(reason, Effect.NONE, cause));
+        leaderRequests.failAll(ProposalTracker.stoppedException(reason, Effect.UNKNOWN, cause));
     }
 }

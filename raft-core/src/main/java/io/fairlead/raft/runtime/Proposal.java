@@ -14,7 +14,7 @@ final class Proposal<R> extends Stage.Queued {
     /** The {@link #submittedTerm} of a proposal that has not been sent to a leader, and so cannot take effect yet. */
     static final long NOT_SUBMITTED = Long.MAX_VALUE;
 
-    private static final long TIMED_MASK = 63;
+    private static final long SAMPLE_MASK = 63;
 
     final ProposalCallback<? super R> callback;
     final long proposedNanos;
@@ -32,13 +32,13 @@ final class Proposal<R> extends Stage.Queued {
     /** The time at which the proposal's entry was reported as committed. Only the applier uses this field. */
     long committedNanos;
     /** The position of this proposal's latest submission among all submissions of this member. */
-    long submission;
+    long submissionNumber;
     /** Whether the proposal has been submitted before, so that a copy of its entry may exist elsewhere. */
-    boolean used;
+    boolean wasSubmitted;
     /** Whether a submitted copy of the proposal may still be applied. */
     boolean inDoubt;
     /** Whether the proposal is queued until a leader can accept it. */
-    boolean held;
+    boolean awaitsRetry;
     /** The reason why the proposal was last queued for a retry. */
     Refusal lastRefusal = Refusal.NOT_LEADER;
 
@@ -52,7 +52,7 @@ final class Proposal<R> extends Stage.Queued {
     }
 
     /** Returns whether this proposal is sampled for latency metrics, which 1 in 64 are. */
-    boolean isTimed() {
-        return (sequence & TIMED_MASK) == 0;
+    boolean isSampledForLatency() {
+        return (sequence & SAMPLE_MASK) == 0;
     }
 }

@@ -47,7 +47,7 @@ final class PublishedState {
                 && last.term() == server.term()
                 && last.leader() == server.leader()
                 && last.firstIndex() == server.firstIndex()
-                && last.standing() == server.standing()
+                && last.standing() == server.repairState()
                 && last.configurationIndex() == configurationIndex) {
             return;
         }
@@ -61,7 +61,7 @@ final class PublishedState {
                 server.commitIndex(),
                 server.appliedIndex(),
                 configurationIndex,
-                server.standing()));
+                server.repairState()));
     }
 
     /**

@@ -15,39 +15,39 @@ final class ReadBatch {
     final long deadlineNanos;
 
     /** Whether all reads run their callbacks on an executor, so that completing them runs no application code. */
-    final boolean isRelayed;
+    final boolean usesExecutor;
 
     /** The index that must be applied before the reads complete; negative until the leader has confirmed it. */
     long readIndex = -1;
 
     private final List<ReadFuture> reads;
     private final AtomicInteger pendingReads;
-    private final AtomicBoolean answered = new AtomicBoolean();
+    private final AtomicBoolean done = new AtomicBoolean();
 
     /** Creates a batch that subtracts its reads from {@code pendingReads} when it completes or fails. */
     ReadBatch(List<ReadFuture> reads, long deadlineNanos, AtomicInteger pendingReads) {
         this.reads = reads;
-        this.isRelayed = areRelayed(reads);
+        this.usesExecutor = allUseExecutor(reads);
         this.deadlineNanos = deadlineNanos;
         this.pendingReads = pendingReads;
     }
 
-    private static boolean areRelayed(List<ReadFuture> reads) {
+    private static boolean allUseExecutor(List<ReadFuture> reads) {
         for (ReadFuture read : reads) {
-            if (!read.isRelayed) {
+            if (!read.usesExecutor) {
                 return false;
             }
         }
         return true;
     }
 
-    boolean isAnswered() {
-        return answered.get();
+    boolean isDone() {
+        return done.get();
     }
 
-    /** Completes the reads with the applied index. Must run on the applier, unless {@link #isRelayed} is true. */
+    /** Completes the reads with the applied index. Must run on the applier, unless {@link #usesExecutor} is true. */
     void complete(long appliedIndex) {
-        if (answered.compareAndSet(false, true)) {
+        if (done.compareAndSet(false, true)) {
             pendingReads.addAndGet(-reads.size());
             for (ReadFuture read : reads) {
                 read.complete(appliedIndex);
@@ -58,7 +58,7 @@ final class ReadBatch {
 
     /** Fails the reads. Their callbacks run on the calling thread, so the loop must not call this. */
     void fail(RaftException failure) {
-        if (answered.compareAndSet(false, true)) {
+        if (done.compareAndSet(false, true)) {
             pendingReads.addAndGet(-reads.size());
             for (ReadFuture read : reads) {
                 read.completeExceptionally(failure);

@@ -5,10 +5,10 @@ import io.fairlead.raft.spi.GuardedFuture;
 /** The future of a pending read. It is queued in the inbox directly, which saves a request object. */
 final class ReadFuture extends GuardedFuture<Long> {
     /** Whether the read's callbacks run on an executor, so that the loop may complete it directly. */
-    final boolean isRelayed;
+    final boolean usesExecutor;
 
-    ReadFuture(boolean isRelayed, Runnable guard) {
+    ReadFuture(boolean usesExecutor, Runnable guard) {
         super(guard);
-        this.isRelayed = isRelayed;
+        this.usesExecutor = usesExecutor;
     }
 }

@@ -2,8 +2,8 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.InvalidConfigException;
-import io.fairlead.raft.core.Restored;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.core.UnknownMemberMessage;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Configuration.Sessions;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param writtenConfigurationIndex the index of the configuration in the {@link ConfigurationFile}
  */
 record Recovery(
-        Restored restored,
+        RestoredState restored,
         EntryId applied,
         EntryId replayedFrom,
         ConfigurationAt appliedConfiguration,
@@ -50,54 +50,54 @@ record Recovery(
      * @throws GroupStoppedException if the group's only voter has lost data
      * @throws InvalidConfigException if this member is not among the initial members
      */
-    static Recovery of(GroupParts<?> parts, Configuration initial) throws IOException {
+    static Recovery recover(GroupContext<?> parts, Configuration initial) throws IOException {
         long self = parts.host().memberId();
-        Recovered found = parts.log().recovered();
+        Recovered recovered = parts.log().recovered();
         @Nullable SnapshotMeta snapshot = parts.snapshots().latest().orElse(null);
         Optional<ConfigurationAt> written = parts.configurations().read();
-        boolean empty = found.damage() == null
-                && found.last().index() == 0
-                && found.hardState().equals(HardState.INITIAL);
+        boolean empty = recovered.damage() == null
+                && recovered.last().index() == 0
+                && recovered.hardState().equals(HardState.INITIAL);
         boolean fresh = empty && written.isEmpty() && snapshot == null;
-        boolean startsAnew = fresh
+        boolean bootstraps = fresh
                 || (empty
-                        && hasFoundedNothing(parts, snapshot)
+                        && hasNeverBootstrapped(parts, snapshot)
                         && !initial.members().isEmpty());
-        if (startsAnew && !initial.members().isEmpty() && initial.member(self).isEmpty()) {
-            throw new InvalidConfigException(List.of(UnknownMemberMessage.these(self, initial.members())
+        if (bootstraps && !initial.members().isEmpty() && initial.member(self).isEmpty()) {
+            throw new InvalidConfigException(List.of(UnknownMemberMessage.format(self, initial.members())
                     + ", or use an empty membership to join a group whose leader adds this member"));
         }
-        ConfigurationAt present = new ConfigurationAt(EntryId.ZERO, initial);
-        ConfigurationAt base = startsAnew ? present : written.orElse(present);
-        ConfigurationAt newest = newest(base, snapshot, found);
-        if (!startsAnew) {
-            checkSessions(parts, base);
-            checkSessions(parts, newest);
+        ConfigurationAt requested = new ConfigurationAt(EntryId.ZERO, initial);
+        ConfigurationAt base = bootstraps ? requested : written.orElse(requested);
+        ConfigurationAt newest = newestConfiguration(base, snapshot, recovered);
+        if (!bootstraps) {
+            checkSessionMode(parts, base);
+            checkSessionMode(parts, newest);
         }
-        DataLossDetector losses = new DataLossDetector(
-                parts, parts.newestConfiguration().orNewer(newest).configuration());
-        if (startsAnew) {
+        DataLossDetector lossDetector = new DataLossDetector(
+                parts, parts.newestConfiguration().pickNewer(newest).configuration());
+        if (bootstraps) {
             if (written.isPresent()) {
                 // Store the new configuration first, because the next step may mark a sole voter as intact.
                 parts.configurations().write(base);
             }
-            losses.newcomer();
+            lossDetector.recordEmptyDisk();
         } else {
-            losses.lookAtLog(empty);
+            lossDetector.checkLog(empty);
         }
         if (written.isEmpty() || base.configuration().sessions() == Sessions.UNKNOWN) {
             parts.configurations().write(base);
         }
         if (newest.id().index() > 0) {
             // The member may have crashed after syncing the log but before updating this file.
-            parts.newestConfiguration().holds(newest);
+            parts.newestConfiguration().storeIfNewer(newest);
         }
         long applied = restoreStateMachine(parts.stateMachine(), parts, snapshot);
-        Recovered log = fit(parts.log(), found, snapshot, applied, losses);
-        Standing standing = losses.standing();
+        Recovered log = reconcileLog(parts.log(), recovered, snapshot, applied, lossDetector);
+        Standing standing = lossDetector.standing();
         EntryId appliedId = new EntryId(termAt(applied, log), applied);
         EntryId replayedFrom = standing.hasLost() ? log.beforeFirst() : appliedId;
-        List<ConfigurationAt> configurations = configurations(newer(base, snapshot), log);
+        List<ConfigurationAt> configurations = configurationHistory(newerConfiguration(base, snapshot), log);
         LOG.info(
                 "Raft log recovered: group={} member={} first={} last={} term={} applied={} snapshot={} fresh={}"
                         + " standing={}",
@@ -111,7 +111,7 @@ record Recovery(
                 fresh,
                 standing);
         return new Recovery(
-                new Restored(
+                new RestoredState(
                         log.hardState(),
                         log.beforeFirst(),
                         log.last(),
@@ -121,10 +121,10 @@ record Recovery(
                         applied,
                         standing,
                         fresh,
-                        lostUpTo(found.damage(), log.hardState())),
+                        lostEntriesUpperBound(recovered.damage(), log.hardState())),
                 appliedId,
                 replayedFrom,
-                inForceAt(replayedFrom.index(), configurations),
+                configurationAt(replayedFrom.index(), configurations),
                 written.map(at -> at.id().index()).orElse(0L));
     }
 
@@ -133,39 +133,44 @@ record Recovery(
      * lacks the snapshot's last entry is discarded (figure 13, steps 6 and 7). It remains from an interrupted
      * installation, and its entries may conflict with the committed ones in the snapshot.
      */
-    private static Recovered fit(
-            LogStore entries, Recovered found, @Nullable SnapshotMeta snapshot, long applied, DataLossDetector losses)
+    private static Recovered reconcileLog(
+            LogStore entries,
+            Recovered recovered,
+            @Nullable SnapshotMeta snapshot,
+            long applied,
+            DataLossDetector lossDetector)
             throws IOException {
-        Recovered log = found;
-        if (snapshot != null && !holds(log, snapshot.lastIncluded())) {
-            log = startAnew(entries, snapshot.lastIncluded(), atLeast(log.hardState(), snapshot.lastIncluded()));
+        Recovered log = recovered;
+        if (snapshot != null && !logCoversEntry(log, snapshot.lastIncluded())) {
+            log = resetLog(entries, snapshot.lastIncluded(), withTermAtLeast(log.hardState(), snapshot.lastIncluded()));
         }
         // Corruption at the start of the log may have destroyed the stored term.
         if (log.hardState().term() < log.last().term()) {
             log = raiseTerm(entries, log);
         }
         if (applied > log.last().index()) {
-            losses.lost("its state machine has applied entry " + applied + ", but its log ends at " + log.last());
+            lossDetector.recordDataLoss(
+                    "its state machine has applied entry " + applied + ", but its log ends at " + log.last());
         }
         if (applied < log.beforeFirst().index()) {
-            losses.lost("its state machine applied entry " + applied + ", but its log only starts after "
-                    + log.beforeFirst());
+            lossDetector.recordDataLoss("its state machine applied entry " + applied
+                    + ", but its log only starts after " + log.beforeFirst());
             // The remaining entries cannot be applied without the state before them. Clear the log, so that the leader
             // sends both again.
             HardState hardState = log.hardState();
-            log = startAnew(entries, EntryId.ZERO, new HardState(hardState.term(), hardState.votedFor(), 0));
+            log = resetLog(entries, EntryId.ZERO, new HardState(hardState.term(), hardState.votedFor(), 0));
         }
         return log;
     }
 
-    private static Recovered startAnew(LogStore entries, EntryId behind, HardState hardState) throws IOException {
-        write(entries, behind, hardState);
-        return new Recovered(hardState, behind, behind, List.of(), List.of(), List.of(), 0, null);
+    private static Recovered resetLog(LogStore entries, EntryId lastIncluded, HardState hardState) throws IOException {
+        writeAndSync(entries, lastIncluded, hardState);
+        return new Recovered(hardState, lastIncluded, lastIncluded, List.of(), List.of(), List.of(), 0, null);
     }
 
     private static Recovered raiseTerm(LogStore entries, Recovered log) throws IOException {
-        HardState hardState = atLeast(log.hardState(), log.last());
-        write(entries, null, hardState);
+        HardState hardState = withTermAtLeast(log.hardState(), log.last());
+        writeAndSync(entries, null, hardState);
         return new Recovered(
                 hardState,
                 log.beforeFirst(),
@@ -177,13 +182,14 @@ record Recovery(
                 log.damage());
     }
 
-    private static void write(LogStore entries, @Nullable EntryId reset, HardState hardState) throws IOException {
+    private static void writeAndSync(LogStore entries, @Nullable EntryId reset, HardState hardState)
+            throws IOException {
         entries.append(new LogStore.Write(reset, 0, List.of(), hardState));
         entries.sync();
     }
 
     /** Returns {@code base}, the newest configuration stored outside the log, followed by the later ones in the log. */
-    private static List<ConfigurationAt> configurations(ConfigurationAt base, Recovered log) {
+    private static List<ConfigurationAt> configurationHistory(ConfigurationAt base, Recovered log) {
         List<ConfigurationAt> configurations = new ArrayList<>();
         // If the log was lost, base can be beyond its end. Put base at index 0 then, because the repair may resend
         // entries from any index.
@@ -200,18 +206,18 @@ record Recovery(
         return configurations;
     }
 
-    private static ConfigurationAt inForceAt(long index, List<ConfigurationAt> configurations) {
-        ConfigurationAt inForce = configurations.get(0);
+    private static ConfigurationAt configurationAt(long index, List<ConfigurationAt> configurations) {
+        ConfigurationAt active = configurations.get(0);
         for (ConfigurationAt configuration : configurations) {
             if (configuration.id().index() <= index) {
-                inForce = configuration;
+                active = configuration;
             }
         }
-        return inForce;
+        return active;
     }
 
     /** Rejects opening a group with sessions if it was created without them, and vice versa. */
-    private static void checkSessions(GroupParts<?> parts, ConfigurationAt known) {
+    private static void checkSessionMode(GroupContext<?> parts, ConfigurationAt known) {
         Sessions sessions = known.configuration().sessions();
         if (!sessions.agreesWith(parts.sessions())) {
             throw new InvalidConfigException(List.of("group " + parts.groupId() + " was created " + sessions.inWords()
@@ -224,7 +230,8 @@ record Recovery(
      * Returns whether a member with an empty log has never completed a bootstrap. Such a member has acknowledged
      * nothing, so it may restart with different initial members, for example to replace one that never started.
      */
-    private static boolean hasFoundedNothing(GroupParts<?> parts, @Nullable SnapshotMeta snapshot) throws IOException {
+    private static boolean hasNeverBootstrapped(GroupContext<?> parts, @Nullable SnapshotMeta snapshot)
+            throws IOException {
         return snapshot == null
                 && parts.standing().read().filter(Standing.UNPROVEN::equals).isPresent();
     }
@@ -233,23 +240,24 @@ record Recovery(
      * Returns an upper bound on the last entry that corruption may have destroyed, or null if there is no corruption or
      * no known bound. No lost entry can have a term above the member's current term.
      */
-    private static @Nullable EntryId lostUpTo(@Nullable Damage damage, HardState hardState) {
-        return damage == null || damage.openEnded() || damage.hardStateInDoubt()
+    private static @Nullable EntryId lostEntriesUpperBound(@Nullable Damage corruption, HardState hardState) {
+        return corruption == null || corruption.openEnded() || corruption.hardStateInDoubt()
                 ? null
-                : new EntryId(hardState.term(), damage.lastIndex());
+                : new EntryId(hardState.term(), corruption.lastIndex());
     }
 
     /** Returns the newest known configuration, whether or not it is committed. */
-    static ConfigurationAt newest(ConfigurationAt base, @Nullable SnapshotMeta snapshot, Recovered found) {
-        List<ConfigurationEntry> entries = found.configurations();
+    static ConfigurationAt newestConfiguration(
+            ConfigurationAt base, @Nullable SnapshotMeta snapshot, Recovered recovered) {
+        List<ConfigurationEntry> entries = recovered.configurations();
         if (!entries.isEmpty()) {
             ConfigurationEntry last = entries.get(entries.size() - 1);
             return new ConfigurationAt(last.id(), last.configuration());
         }
-        return newer(base, snapshot);
+        return newerConfiguration(base, snapshot);
     }
 
-    private static ConfigurationAt newer(ConfigurationAt base, @Nullable SnapshotMeta snapshot) {
+    private static ConfigurationAt newerConfiguration(ConfigurationAt base, @Nullable SnapshotMeta snapshot) {
         return snapshot != null && snapshot.configurationIndex() > base.id().index()
                 ? new ConfigurationAt(
                         new EntryId(snapshot.lastIncluded().term(), snapshot.configurationIndex()),
@@ -262,7 +270,7 @@ record Recovery(
      * the applied index.
      */
     private static long restoreStateMachine(
-            StateMachine<?> stateMachine, GroupParts<?> parts, @Nullable SnapshotMeta snapshot) throws IOException {
+            StateMachine<?> stateMachine, GroupContext<?> parts, @Nullable SnapshotMeta snapshot) throws IOException {
         long applied = stateMachine.durableIndex();
         if (snapshot == null || applied >= snapshot.lastIncluded().index()) {
             return applied;
@@ -281,9 +289,9 @@ record Recovery(
     }
 
     /** Returns whether the log contains this entry, or has been compacted beyond its index. */
-    static boolean holds(Recovered found, EntryId id) {
-        return id.index() < found.beforeFirst().index()
-                || (id.index() <= found.last().index() && termAt(id.index(), found) == id.term());
+    static boolean logCoversEntry(Recovered recovered, EntryId id) {
+        return id.index() < recovered.beforeFirst().index()
+                || (id.index() <= recovered.last().index() && termAt(id.index(), recovered) == id.term());
     }
 
     private static long termAt(long index, Recovered log) {
@@ -297,7 +305,7 @@ record Recovery(
     }
 
     /** Returns the hard state with its term raised to at least the entry's term. A raised term has no vote. */
-    private static HardState atLeast(HardState hardState, EntryId entry) {
+    private static HardState withTermAtLeast(HardState hardState, EntryId entry) {
         return hardState.term() >= entry.term() ? hardState : new HardState(entry.term(), 0, hardState.commitIndex());
     }
 }

@@ -32,9 +32,9 @@ final class SnapshotFetcher {
     static final int OUTSTANDING_CHUNKS = 2;
     private static final int MAX_CHUNK_BYTES = SnapshotSender.MAX_CHUNK_BYTES;
     private static final int MIN_CHUNK_BYTES = 4 << 10;
-    private static final int MOST_CAUTIOUS_CHUNKS = 1024;
+    private static final int MAX_CHUNKS_BEFORE_GROWTH = 1024;
     private static final int MAX_QUEUED = 16;
-    private static final int MAX_SILENCES = 4;
+    private static final int MAX_RETRIES = 4;
 
     private final long groupId;
     private final long memberId;
@@ -42,20 +42,20 @@ final class SnapshotFetcher {
     private final Transport transport;
     private final Worker background;
     private final Throttle throttle;
-    private final long signOfLifeNanos;
-    private final long silenceNanos;
-    private final Reports reports;
+    private final long progressIntervalNanos;
+    private final long chunkTimeoutNanos;
+    private final Listener listener;
     private final AtomicInteger queued = new AtomicInteger();
     private @Nullable Fetch current;
     private boolean closed;
 
     /** Receives the outcome of a snapshot download. <b>Threads:</b> called on the background worker. */
-    interface Reports {
+    interface Listener {
         /** Reports that the snapshot is completely downloaded, verified and durable. */
-        void received(SnapshotMeta snapshot);
+        void onSnapshotFetched(SnapshotMeta snapshot);
 
         /** Reports that the snapshot download was aborted. */
-        void failed(SnapshotMeta snapshot);
+        void onSnapshotFetchFailed(SnapshotMeta snapshot);
     }
 
     SnapshotFetcher(
@@ -66,28 +66,28 @@ final class SnapshotFetcher {
             Worker background,
             Throttle throttle,
             long electionTimeoutNanos,
-            Reports reports) {
+            Listener listener) {
         this.groupId = groupId;
         this.memberId = memberId;
         this.snapshots = snapshots;
         this.transport = transport;
         this.background = background;
         this.throttle = throttle;
-        this.signOfLifeNanos = Math.max(1, electionTimeoutNanos / 2);
-        this.silenceNanos = 4 * electionTimeoutNanos;
-        this.reports = reports;
+        this.progressIntervalNanos = Math.max(1, electionTimeoutNanos / 2);
+        this.chunkTimeoutNanos = 4 * electionTimeoutNanos;
+        this.listener = listener;
     }
 
     /**
      * Starts to download {@code snapshot} from member {@code from}, and cancels any other download.
      *
      * @param term the sender's term
-     * @param first runs before any data is stored
+     * @param beforeStoring runs before any data is stored
      */
-    void start(long from, SnapshotMeta snapshot, long term, Runnable first) {
+    void start(long from, SnapshotMeta snapshot, long term, Runnable beforeStoring) {
         background.execute(() -> {
-            first.run();
-            begin(new Fetch(from, snapshot, term));
+            beforeStoring.run();
+            beginFetch(new Fetch(from, snapshot, term));
         });
     }
 
@@ -99,16 +99,16 @@ final class SnapshotFetcher {
         }
         background.execute(() -> {
             queued.decrementAndGet();
-            accept(chunk);
+            handleChunk(chunk);
         });
     }
 
     /** Ends the download of a snapshot that is installed or no longer needed, and stops its progress reports. */
-    void finish(long snapshotId) {
+    void finishFetch(long snapshotId) {
         background.execute(() -> {
             Fetch fetch = current;
             if (fetch != null && fetch.snapshot.id() == snapshotId) {
-                end(fetch);
+                closeFetch(fetch);
             }
         });
     }
@@ -117,7 +117,7 @@ final class SnapshotFetcher {
     void close() {
         closed = true;
         if (current != null) {
-            end(current);
+            closeFetch(current);
         }
     }
 
@@ -126,23 +126,23 @@ final class SnapshotFetcher {
         final long from;
         final SnapshotMeta snapshot;
         final long term;
-        final TreeMap<Long, SnapshotChunk> early = new TreeMap<>();
+        final TreeMap<Long, SnapshotChunk> bufferedChunks = new TreeMap<>();
         SnapshotStore.@Nullable Incoming incoming;
         long received;
         long requested;
         /** The number of retries so far. Throttled chunk requests from before the latest retry are not sent. */
         int round;
 
-        int silences;
+        int consecutiveRetries;
         int chunkBytes = MIN_CHUNK_BYTES;
         /**
          * The chunk size doubles after this many consecutive chunks arrive in time. Each timeout doubles this number.
          */
         int growsAfterChunks = 2;
 
-        int punctualChunks;
-        Worker.@Nullable Timer silence;
-        Worker.@Nullable Timer signOfLife;
+        int timelyChunks;
+        Worker.@Nullable Timer timeoutTimer;
+        Worker.@Nullable Timer progressTimer;
 
         Fetch(long from, SnapshotMeta snapshot, long term) {
             this.from = from;
@@ -153,22 +153,22 @@ final class SnapshotFetcher {
         /**
          * Returns whether an out-of-order chunk fits into the buffer. The limit is in bytes, because chunk sizes vary.
          */
-        boolean hasRoomFor(SnapshotChunk chunk) {
+        boolean canBuffer(SnapshotChunk chunk) {
             long bytes = chunk.data().remaining();
-            for (SnapshotChunk each : early.values()) {
+            for (SnapshotChunk each : bufferedChunks.values()) {
                 bytes += each.data().remaining();
             }
             return bytes <= (OUTSTANDING_CHUNKS - 1L) * MAX_CHUNK_BYTES;
         }
     }
 
-    private void begin(Fetch fetch) {
+    private void beginFetch(Fetch fetch) {
         assert background.isCurrent();
         if (closed) {
             return;
         }
         if (current != null) {
-            end(current);
+            closeFetch(current);
         }
         current = fetch;
         try {
@@ -185,21 +185,21 @@ final class SnapshotFetcher {
                     fetch.snapshot.sizeBytes(),
                     fetch.from,
                     fetch.received);
-            signOfLife(fetch);
-            goOn(fetch, incoming);
+            reportProgress(fetch);
+            continueFetch(fetch, incoming);
         } catch (IOException e) {
-            giveUp(fetch, "it could not be stored", e);
+            abortFetch(fetch, "it could not be stored", e);
         }
     }
 
-    private void accept(SnapshotChunk chunk) {
+    private void handleChunk(SnapshotChunk chunk) {
         assert background.isCurrent();
         Fetch fetch = current;
         if (fetch == null || fetch.incoming == null || chunk.snapshotId() != fetch.snapshot.id()) {
             return;
         }
         if (chunk.offset() < 0) {
-            giveUp(fetch, "the sender no longer has it", null);
+            abortFetch(fetch, "the sender no longer has it", null);
             return;
         }
         CRC32C crc = new CRC32C();
@@ -210,45 +210,45 @@ final class SnapshotFetcher {
                     groupId,
                     memberId,
                     chunk.offset());
-            askAgain(fetch, fetch.incoming);
+            retryMissingChunks(fetch, fetch.incoming);
             return;
         }
-        fetch.silences = 0;
+        fetch.consecutiveRetries = 0;
         if (!chunk.data().hasRemaining()) {
-            giveUp(fetch, "the sender's copy ends at " + chunk.offset(), null);
+            abortFetch(fetch, "the sender's copy ends at " + chunk.offset(), null);
             return;
         }
-        if (chunk.offset() == fetch.received || (chunk.offset() > fetch.received && fetch.hasRoomFor(chunk))) {
-            fetch.early.put(chunk.offset(), chunk);
+        if (chunk.offset() == fetch.received || (chunk.offset() > fetch.received && fetch.canBuffer(chunk))) {
+            fetch.bufferedChunks.put(chunk.offset(), chunk);
         }
         try {
-            write(fetch, fetch.incoming);
-            goOn(fetch, fetch.incoming);
+            writeBufferedChunks(fetch, fetch.incoming);
+            continueFetch(fetch, fetch.incoming);
         } catch (IOException e) {
-            giveUp(fetch, "it could not be stored", e);
+            abortFetch(fetch, "it could not be stored", e);
         }
     }
 
-    private void write(Fetch fetch, SnapshotStore.Incoming incoming) throws IOException {
+    private void writeBufferedChunks(Fetch fetch, SnapshotStore.Incoming incoming) throws IOException {
         SnapshotChunk next;
-        while ((next = fetch.early.remove(fetch.received)) != null) {
+        while ((next = fetch.bufferedChunks.remove(fetch.received)) != null) {
             int length = next.data().remaining();
             if (length > fetch.snapshot.sizeBytes() - fetch.received) {
                 throw new IOException("the sender sent more than " + fetch.snapshot.sizeBytes() + " bytes");
             }
             incoming.write(next.data().duplicate());
             fetch.received += length;
-            fetch.punctualChunks++;
-            if (fetch.punctualChunks >= fetch.growsAfterChunks) {
-                fetch.punctualChunks = 0;
+            fetch.timelyChunks++;
+            if (fetch.timelyChunks >= fetch.growsAfterChunks) {
+                fetch.timelyChunks = 0;
                 fetch.chunkBytes = Math.min(MAX_CHUNK_BYTES, fetch.chunkBytes * 2);
             }
         }
-        fetch.early.headMap(fetch.received).clear();
+        fetch.bufferedChunks.headMap(fetch.received).clear();
     }
 
-    private void goOn(Fetch fetch, SnapshotStore.Incoming incoming) throws IOException {
-        cancel(fetch.silence);
+    private void continueFetch(Fetch fetch, SnapshotStore.Incoming incoming) throws IOException {
+        cancel(fetch.timeoutTimer);
         long size = fetch.snapshot.sizeBytes();
         if (fetch.received == size) {
             fetch.incoming = null;
@@ -257,72 +257,74 @@ final class SnapshotFetcher {
             try (incoming) {
                 incoming.publish();
             }
-            reports.received(fetch.snapshot);
+            listener.onSnapshotFetched(fetch.snapshot);
             return;
         }
         long window = (long) OUTSTANDING_CHUNKS * fetch.chunkBytes;
         while (fetch.requested < size && fetch.requested - fetch.received < window) {
             int bytes = (int) Math.min(fetch.chunkBytes, size - fetch.requested);
-            request(fetch, new FetchSnapshotChunk(memberId, fetch.from, fetch.snapshot.id(), fetch.requested, bytes));
+            requestChunk(
+                    fetch, new FetchSnapshotChunk(memberId, fetch.from, fetch.snapshot.id(), fetch.requested, bytes));
             fetch.requested += bytes;
         }
         // Double the timeout with each retry, because the requested chunks may only be slow, not lost.
-        fetch.silence = background.schedule(
-                throttle.backlogNanos() + (silenceNanos << fetch.silences), () -> onSilence(fetch, incoming));
+        fetch.timeoutTimer = background.schedule(
+                throttle.backlogNanos() + (chunkTimeoutNanos << fetch.consecutiveRetries),
+                () -> onChunkTimeout(fetch, incoming));
     }
 
-    private void request(Fetch fetch, FetchSnapshotChunk wanted) {
-        long delayNanos = throttle.book(wanted.maxBytes());
+    private void requestChunk(Fetch fetch, FetchSnapshotChunk request) {
+        long delayNanos = throttle.reserveBytes(request.maxBytes());
         if (delayNanos == 0) {
-            transport.send(groupId, wanted);
+            transport.send(groupId, request);
             return;
         }
         int round = fetch.round;
         background.schedule(delayNanos, () -> {
             if (fetch == current && fetch.incoming != null && fetch.round == round) {
-                transport.send(groupId, wanted);
+                transport.send(groupId, request);
             }
         });
     }
 
-    private void onSilence(Fetch fetch, SnapshotStore.Incoming incoming) {
+    private void onChunkTimeout(Fetch fetch, SnapshotStore.Incoming incoming) {
         if (fetch != current || fetch.incoming != incoming) {
             return;
         }
         fetch.chunkBytes = Math.max(MIN_CHUNK_BYTES, fetch.chunkBytes / 2);
-        fetch.growsAfterChunks = Math.min(MOST_CAUTIOUS_CHUNKS, fetch.growsAfterChunks * 2);
-        askAgain(fetch, incoming);
+        fetch.growsAfterChunks = Math.min(MAX_CHUNKS_BEFORE_GROWTH, fetch.growsAfterChunks * 2);
+        retryMissingChunks(fetch, incoming);
     }
 
     /** Requests the missing chunks again, or aborts the download after too many consecutive retries. */
-    private void askAgain(Fetch fetch, SnapshotStore.Incoming incoming) {
-        fetch.silences++;
-        if (fetch.silences > MAX_SILENCES) {
-            giveUp(fetch, "no intact chunks are arriving from member " + fetch.from, null);
+    private void retryMissingChunks(Fetch fetch, SnapshotStore.Incoming incoming) {
+        fetch.consecutiveRetries++;
+        if (fetch.consecutiveRetries > MAX_RETRIES) {
+            abortFetch(fetch, "no intact chunks are arriving from member " + fetch.from, null);
             return;
         }
         fetch.round++;
-        fetch.punctualChunks = 0;
+        fetch.timelyChunks = 0;
         fetch.requested = fetch.received;
-        fetch.early.clear();
+        fetch.bufferedChunks.clear();
         try {
-            goOn(fetch, incoming);
+            continueFetch(fetch, incoming);
         } catch (IOException e) {
-            giveUp(fetch, "it could not be stored", e);
+            abortFetch(fetch, "it could not be stored", e);
         }
     }
 
-    private void signOfLife(Fetch fetch) {
+    private void reportProgress(Fetch fetch) {
         if (fetch == current) {
             transport.send(
                     groupId,
                     new InstallSnapshotReply(
                             memberId, fetch.from, fetch.term, fetch.snapshot.id(), Status.FETCHING, fetch.received));
-            fetch.signOfLife = background.schedule(signOfLifeNanos, () -> signOfLife(fetch));
+            fetch.progressTimer = background.schedule(progressIntervalNanos, () -> reportProgress(fetch));
         }
     }
 
-    private void giveUp(Fetch fetch, String why, @Nullable IOException cause) {
+    private void abortFetch(Fetch fetch, String reason, @Nullable IOException cause) {
         log.warn(
                 "snapshot transfer aborted: group={} member={} snapshot={} from={} bytes={} cause={}",
                 groupId,
@@ -330,16 +332,16 @@ final class SnapshotFetcher {
                 Long.toHexString(fetch.snapshot.id()),
                 fetch.from,
                 fetch.received,
-                why,
+                reason,
                 cause);
-        end(fetch);
-        reports.failed(fetch.snapshot);
+        closeFetch(fetch);
+        listener.onSnapshotFetchFailed(fetch.snapshot);
     }
 
-    private void end(Fetch fetch) {
+    private void closeFetch(Fetch fetch) {
         current = null;
-        cancel(fetch.silence);
-        cancel(fetch.signOfLife);
+        cancel(fetch.timeoutTimer);
+        cancel(fetch.progressTimer);
         SnapshotStore.Incoming incoming = fetch.incoming;
         fetch.incoming = null;
         if (incoming != null) {

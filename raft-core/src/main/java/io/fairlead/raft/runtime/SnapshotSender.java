@@ -38,12 +38,12 @@ final class SnapshotSender {
     private final Worker background;
     private final Clock clock;
     private final Throttle throttle;
-    private final Set<Piece> waiting = new HashSet<>();
+    private final Set<ChunkKey> waiting = new HashSet<>();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong lastServedNanos = new AtomicLong(NEVER);
 
     /** Identifies a queued chunk request, to detect duplicates. */
-    private record Piece(long peer, long snapshotId, long offset) {}
+    private record ChunkKey(long peer, long snapshotId, long offset) {}
 
     SnapshotSender(
             long groupId,
@@ -61,37 +61,37 @@ final class SnapshotSender {
     }
 
     /** Queues a peer's request for a chunk, or drops it if the queue is full. May be called from any thread. */
-    void onFetch(FetchSnapshotChunk request) {
+    void onChunkRequest(FetchSnapshotChunk request) {
         if (queued.incrementAndGet() > MAX_QUEUED) {
             queued.decrementAndGet();
             return;
         }
-        background.execute(() -> admit(request));
+        background.execute(() -> scheduleChunk(request));
     }
 
     /** Schedules a chunk to be sent within the bandwidth limit. A duplicate of a waiting request is dropped. */
-    private void admit(FetchSnapshotChunk request) {
+    private void scheduleChunk(FetchSnapshotChunk request) {
         assert background.isCurrent();
-        Piece piece = new Piece(request.from(), request.snapshotId(), request.offset());
-        if (!waiting.add(piece)) {
+        ChunkKey key = new ChunkKey(request.from(), request.snapshotId(), request.offset());
+        if (!waiting.add(key)) {
             queued.decrementAndGet();
             return;
         }
-        long delayNanos = throttle.book(bytesOf(request));
+        long delayNanos = throttle.reserveBytes(chunkSize(request));
         if (delayNanos > 0) {
-            background.schedule(delayNanos, () -> serve(piece, request));
+            background.schedule(delayNanos, () -> serveChunk(key, request));
         } else {
-            serve(piece, request);
+            serveChunk(key, request);
         }
     }
 
-    private void serve(Piece piece, FetchSnapshotChunk request) {
-        waiting.remove(piece);
+    private void serveChunk(ChunkKey key, FetchSnapshotChunk request) {
+        waiting.remove(key);
         queued.decrementAndGet();
-        serve(request);
+        serveChunk(request);
     }
 
-    private static int bytesOf(FetchSnapshotChunk request) {
+    private static int chunkSize(FetchSnapshotChunk request) {
         return Math.max(0, Math.min(request.maxBytes(), MAX_CHUNK_BYTES));
     }
 
@@ -101,9 +101,9 @@ final class SnapshotSender {
         return last != NEVER && clock.nanoTime() - last < nanos;
     }
 
-    private void serve(FetchSnapshotChunk request) {
+    private void serveChunk(FetchSnapshotChunk request) {
         long offset = request.offset();
-        ByteBuffer data = ByteBuffer.allocate(bytesOf(request));
+        ByteBuffer data = ByteBuffer.allocate(chunkSize(request));
         boolean present = false;
         if (offset >= 0) {
             try {

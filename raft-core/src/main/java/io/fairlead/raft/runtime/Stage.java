@@ -29,9 +29,9 @@ final class Stage<T> {
     private final AtomicReference<@Nullable Queued> newest = new AtomicReference<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final List<T> batch = new ArrayList<>();
-    private final Runnable turn = this::turn;
+    private final Runnable batchTask = this::runScheduledBatch;
     /** The items that were taken from the stack but not handled yet, oldest first. */
-    private @Nullable Queued taken;
+    private @Nullable Queued backlog;
 
     /** An item that contains its own queue link, so it can be in only one queue at a time. */
     abstract static class Queued {
@@ -54,24 +54,24 @@ final class Stage<T> {
 
     /** Queues {@code item} and makes sure that it will be handled. */
     void offer(T item) {
-        leave(item);
+        offerWithoutWakeUp(item);
         schedule();
     }
 
     /** Queues {@code item} without waking the worker. The item is handled with the next batch. */
-    void leave(T item) {
-        Queued queued = item instanceof Queued itself ? itself : new Box(item);
-        Queued below;
+    void offerWithoutWakeUp(T item) {
+        Queued queued = item instanceof Queued linkable ? linkable : new Box(item);
+        Queued head;
         do {
-            below = newest.getPlain();
-            queued.next = below;
-        } while (!newest.weakCompareAndSetVolatile(below, queued));
+            head = newest.getPlain();
+            queued.next = head;
+        } while (!newest.weakCompareAndSetVolatile(head, queued));
     }
 
     /** Schedules the worker to handle the queued items, unless it is already scheduled or running. */
     void schedule() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-            worker.execute(turn);
+            worker.execute(batchTask);
         }
     }
 
@@ -80,47 +80,47 @@ final class Stage<T> {
      * earlier ones.
      *
      * @param other the worker to use for this batch only
-     * @param behind runs on that worker after the batch
+     * @param afterBatch runs on that worker after the batch
      * @return false if a batch was already scheduled or running, in which case nothing is done
      */
-    boolean scheduleOn(Worker other, Runnable behind) {
+    boolean scheduleOn(Worker other, Runnable afterBatch) {
         if (scheduled.get() || !scheduled.compareAndSet(false, true)) {
             return false;
         }
         other.execute(() -> {
             try {
-                turn();
+                runScheduledBatch();
             } finally {
-                behind.run();
+                afterBatch.run();
             }
         });
         return true;
     }
 
-    private void turn() {
+    private void runScheduledBatch() {
         try {
-            handle(false);
+            handleBatch(false);
         } finally {
             // Read the field before clearing `scheduled`, which lets another worker change it.
-            boolean some = taken != null;
+            boolean hasBacklog = backlog != null;
             scheduled.set(false);
-            goOn(some);
+            rescheduleIfNotEmpty(hasBacklog);
         }
     }
 
     /** Calls the handler immediately, even if the queue is empty. Must run on the worker, outside the handler. */
     void runNow() {
         try {
-            handle(true);
+            handleBatch(true);
         } finally {
-            goOn(taken != null);
+            rescheduleIfNotEmpty(backlog != null);
         }
     }
 
-    private void handle(boolean evenNothing) {
+    private void handleBatch(boolean evenIfEmpty) {
         try {
-            take();
-            if (evenNothing || !batch.isEmpty()) {
+            fillBatch();
+            if (evenIfEmpty || !batch.isEmpty()) {
                 handler.accept(batch);
             }
         } finally {
@@ -128,25 +128,25 @@ final class Stage<T> {
         }
     }
 
-    private void goOn(boolean someLeft) {
-        if (someLeft || newest.get() != null) {
+    private void rescheduleIfNotEmpty(boolean hasBacklog) {
+        if (hasBacklog || newest.get() != null) {
             schedule();
         }
     }
 
     @SuppressWarnings("unchecked") // Only items of type T are ever queued.
-    private void take() {
-        Queued next = taken != null ? taken : oldestFirst(newest.getAndSet(null));
+    private void fillBatch() {
+        Queued next = backlog != null ? backlog : reverseStack(newest.getAndSet(null));
         while (next != null && batch.size() < MAX_BATCH) {
             Queued queued = next;
             next = queued.next;
             queued.next = null;
             batch.add((T) (queued instanceof Box box ? box.item : queued));
         }
-        taken = next;
+        backlog = next;
     }
 
-    private static @Nullable Queued oldestFirst(@Nullable Queued stack) {
+    private static @Nullable Queued reverseStack(@Nullable Queued stack) {
         Queued reversed = null;
         Queued rest = stack;
         while (rest != null) {

@@ -16,7 +16,7 @@ final class Throttle {
     }
 
     /** Reserves bandwidth for {@code bytes} after all earlier reservations, and returns the nanoseconds to wait. */
-    long book(int bytes) {
+    long reserveBytes(int bytes) {
         long now = clock.nanoTime();
         long begin = freeAt - now > 0 ? freeAt : now; // Unused bandwidth does not accumulate.
         freeAt = begin + (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));

@@ -7,34 +7,34 @@ package io.fairlead.raft.session;
  * <p><b>Threads:</b> the session worker.
  */
 final class LeaderClock {
-    private final long longestStepNanos;
+    private final long maxStepNanos;
     private final long tickNanos;
-    private long seenNanos;
+    private long lastUpdateNanos;
     private long readingNanos;
-    private long toldNanos;
+    private long lastProposedNanos;
 
     /**
      * Creates a leader clock that starts at 0.
      *
-     * @param longestStepNanos the most that one update advances the clock; a longer gap counts as a process pause
+     * @param maxStepNanos the most that one update advances the clock; a longer gap counts as a process pause
      * @param tickNanos the interval at which readings are written to the log
      */
-    LeaderClock(long nowNanos, long longestStepNanos, long tickNanos) {
-        this.seenNanos = nowNanos;
-        this.longestStepNanos = longestStepNanos;
+    LeaderClock(long nowNanos, long maxStepNanos, long tickNanos) {
+        this.lastUpdateNanos = nowNanos;
+        this.maxStepNanos = maxStepNanos;
         this.tickNanos = tickNanos;
     }
 
     /** Advances the clock, and returns whether a new reading should be written to the log. */
-    boolean look(long nowNanos) {
-        readingNanos += Math.min(nowNanos - seenNanos, longestStepNanos);
-        seenNanos = nowNanos;
-        return readingNanos - toldNanos >= tickNanos;
+    boolean advanceClock(long nowNanos) {
+        readingNanos += Math.min(nowNanos - lastUpdateNanos, maxStepNanos);
+        lastUpdateNanos = nowNanos;
+        return readingNanos - lastProposedNanos >= tickNanos;
     }
 
     /** Returns the clock reading to write to the log, and starts the next interval. */
-    long read() {
-        toldNanos = readingNanos;
+    long takeReading() {
+        lastProposedNanos = readingNanos;
         return readingNanos;
     }
 }

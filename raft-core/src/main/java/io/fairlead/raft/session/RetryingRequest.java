@@ -18,60 +18,60 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> started by any; then one at a time, the group's or the session worker. The first completion wins.
  */
 abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements ProposalCallback<Answer<R>> {
-    private static final long FIRST_PAUSE_NANOS = 10_000_000;
-    private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
+    private static final long INITIAL_BACKOFF_NANOS = 10_000_000;
+    private static final long MAX_BACKOFF_NANOS = 1_000_000_000;
 
     private final SessionGroup<R> group;
     private final long deadlineNanos;
-    private long pauseNanos = FIRST_PAUSE_NANOS;
-    private volatile boolean underWay;
+    private long backoffNanos = INITIAL_BACKOFF_NANOS;
+    private volatile boolean inFlight;
     private volatile boolean inDoubt;
-    private volatile @Nullable RaftException refused;
+    private volatile @Nullable RaftException lastFailure;
 
     /**
      * Creates a request that has not been proposed yet.
      *
      * @param inDoubt whether a previous owner of the session may already have proposed the same request
      */
-    RetryingRequest(SessionGroup<R> group, long patienceNanos, boolean inDoubt) {
-        super(group.guard());
+    RetryingRequest(SessionGroup<R> group, long timeoutNanos, boolean inDoubt) {
+        super(group.deadlockGuard());
         this.group = group;
-        this.deadlineNanos = group.nanoTime() + patienceNanos;
+        this.deadlineNanos = group.nanoTime() + timeoutNanos;
         this.inDoubt = inDoubt;
     }
 
     /** Returns the encoded request for the next attempt. */
-    abstract ByteBuffer request();
+    abstract ByteBuffer encodeRequest();
 
     /** Handles the response after one of the attempts has been applied. */
-    abstract void answered(Answer<R> answer);
+    abstract void onResponse(Answer<R> answer);
 
     /** Proposes the request, unless it has completed or timed out. */
-    final void attempt() {
-        if (isDone() || isOverdue(group.nanoTime())) {
+    final void sendAttempt() {
+        if (isDone() || failIfTimedOut(group.nanoTime())) {
             return;
         }
-        underWay = true;
-        group.send(request(), this);
+        inFlight = true;
+        group.send(encodeRequest(), this);
     }
 
     @Override
     public final void onApplied(long index, Answer<R> answer) {
-        underWay = false;
+        inFlight = false;
         if (!isDone()) {
-            answered(answer);
+            onResponse(answer);
         }
     }
 
     @Override
     public final void onFailed(RaftException failure) {
-        underWay = false;
+        inFlight = false;
         if (failure.effect() == Effect.UNKNOWN) {
             inDoubt = true;
         }
         if (failure instanceof GroupStoppedException) {
             completeExceptionally(
-                    effect() == failure.effect()
+                    possibleEffect() == failure.effect()
                             ? failure
                             : new GroupStoppedException(
                                     "the group has stopped on this member; the command may already have taken effect",
@@ -80,33 +80,33 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
         } else if (failure instanceof NotAcceptedException refusal && refusal.reason() == Refusal.TOO_LARGE) {
             completeExceptionally(failure);
         } else {
-            tryLater(failure);
+            scheduleRetry(failure);
         }
     }
 
     /** Schedules a retry with exponential backoff after a failed attempt. */
-    final void tryLater(RaftException why) {
-        refused = why;
-        group.attemptLater(this, pauseNanos);
-        pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+    final void scheduleRetry(RaftException reason) {
+        lastFailure = reason;
+        group.scheduleRetry(this, backoffNanos);
+        backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
     }
 
     /** Returns {@code UNKNOWN} if an earlier attempt may have been applied, and {@code NONE} otherwise. */
-    final Effect effect() {
+    final Effect possibleEffect() {
         return inDoubt ? Effect.UNKNOWN : Effect.NONE;
     }
 
     /** Fails the request if its deadline has passed, and returns whether the deadline has passed. */
-    final boolean isOverdue(long nowNanos) {
+    final boolean failIfTimedOut(long nowNanos) {
         if (nowNanos - deadlineNanos < 0) {
             return false;
         }
-        RaftException why = refused;
+        RaftException reason = lastFailure;
         completeExceptionally(
-                why != null && !underWay && !inDoubt && why.effect() == Effect.NONE
-                        ? why
+                reason != null && !inFlight && !inDoubt && reason.effect() == Effect.NONE
+                        ? reason
                         : new OutcomeUnknownException("no response arrived before the timeout"
-                                + (why == null ? "" : "; the last attempt failed: " + why.getMessage())));
+                                + (reason == null ? "" : "; the last attempt failed: " + reason.getMessage())));
         return true;
     }
 }

@@ -46,13 +46,13 @@ public final class Session<R> {
     private final AtomicLong firstUnanswered;
     private final AtomicReferenceArray<@Nullable SessionCommand> commands;
     /** The commands that are queued because too many are in flight. Guarded by the queue's own monitor. */
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final ArrayDeque<QueuedCommand> waiting = new ArrayDeque<>();
 
     private volatile boolean isAnyWaiting;
-    private volatile long heardNanos;
-    private volatile boolean keepingAlive;
+    private volatile long lastResponseNanos;
+    private volatile boolean keepAliveInFlight;
     private volatile boolean expired;
-    private volatile boolean left;
+    private volatile boolean closedOrDetached;
     private volatile boolean detached;
 
     Session(SessionGroup<R> group, long id, long firstUnanswered, boolean resumed) {
@@ -65,7 +65,7 @@ public final class Session<R> {
         this.commands = new AtomicReferenceArray<>(maxUnanswered);
         // The last activity of a resumed session is unknown, so its first keep-alive is due immediately.
         long timeoutNanos = resumed ? group.config().timeout().toNanos() : 0;
-        this.heardNanos = group.nanoTime() - timeoutNanos;
+        this.lastResponseNanos = group.nanoTime() - timeoutNanos;
     }
 
     /** {@return the session ID, which the group never reuses} */
@@ -105,97 +105,102 @@ public final class Session<R> {
      * @return the result from the state machine
      */
     public CompletionStage<R> propose(ByteBuffer command, Duration patience) {
-        if (left || expired) {
-            return CompletableFuture.failedFuture(over(Effect.NONE));
+        if (closedOrDetached || expired) {
+            return CompletableFuture.failedFuture(sessionEndedException(Effect.NONE));
         }
-        long sequence = isAnyWaiting ? -1 : nextSequence();
+        long sequence = isAnyWaiting ? -1 : tryAllocateSequence();
         if (sequence >= 0) {
-            return start(new SessionCommand(sequence, command, patience.toNanos()));
+            return startCommand(new SessionCommand(sequence, command, patience.toNanos()));
         }
-        CompletionStage<R> late = await(command, patience);
-        letIn(); // The last command in flight may have completed while this one was being queued.
-        return late;
+        CompletionStage<R> queued = enqueueCommand(command, patience);
+        startQueuedCommands(); // The last command in flight may have completed while this one was being queued.
+        return queued;
     }
 
-    private SessionCommand start(SessionCommand command) {
-        commands.set(position(command.sequence), command);
-        command.attempt();
+    private SessionCommand startCommand(SessionCommand command) {
+        commands.set(slotOf(command.sequence), command);
+        command.sendAttempt();
         return command;
     }
 
-    private CompletionStage<R> await(ByteBuffer command, Duration patience) {
+    private CompletionStage<R> enqueueCommand(ByteBuffer command, Duration timeout) {
         ByteBuffer copy = ByteBuffer.allocate(command.remaining()).put(command.duplicate());
-        Waiting late = new Waiting(copy.flip(), group.nanoTime() + patience.toNanos());
+        QueuedCommand queued = new QueuedCommand(copy.flip(), group.nanoTime() + timeout.toNanos());
         synchronized (waiting) {
             if (waiting.size() >= MAX_WAITING) {
-                return CompletableFuture.failedFuture(refusal(" and " + MAX_WAITING + " queued"));
+                return CompletableFuture.failedFuture(overloadedException(" and " + MAX_WAITING + " queued"));
             }
-            waiting.add(late);
+            waiting.add(queued);
             isAnyWaiting = true;
         }
-        return late;
+        return queued;
     }
 
-    private NotAcceptedException refusal(String more) {
+    private NotAcceptedException overloadedException(String detail) {
         return new NotAcceptedException(
                 Refusal.OVERLOADED,
                 0,
-                this + " has " + maxUnanswered + " commands in flight" + more + ": try again later");
+                this + " has " + maxUnanswered + " commands in flight" + detail + ": try again later");
     }
 
     /** A queued command that has no sequence number yet. */
-    private final class Waiting extends GuardedFuture<R> {
+    private final class QueuedCommand extends GuardedFuture<R> {
         private final ByteBuffer command;
         private final long deadlineNanos;
 
-        Waiting(ByteBuffer command, long deadlineNanos) {
-            super(group.guard());
+        QueuedCommand(ByteBuffer command, long deadlineNanos) {
+            super(group.deadlockGuard());
             this.command = command;
             this.deadlineNanos = deadlineNanos;
         }
 
-        void proceed(long sequence) {
-            long patience = Math.max(1, deadlineNanos - group.nanoTime());
-            var unused = start(new SessionCommand(sequence, command, patience)).whenComplete((answer, failure) -> {
-                if (failure == null) {
-                    complete(answer);
-                } else {
-                    completeExceptionally(failure);
-                }
-            });
+        void startWithSequence(long sequence) {
+            long timeoutNanos = Math.max(1, deadlineNanos - group.nanoTime());
+            var unused = startCommand(new SessionCommand(sequence, command, timeoutNanos))
+                    .whenComplete((answer, failure) -> {
+                        if (failure == null) {
+                            complete(answer);
+                        } else {
+                            completeExceptionally(failure);
+                        }
+                    });
         }
     }
 
     /** Starts queued commands until the limit of commands in flight is reached. */
-    private void letIn() {
+    private void startQueuedCommands() {
         while (isAnyWaiting) {
-            Waiting next;
+            QueuedCommand next;
             long sequence;
             synchronized (waiting) {
-                sequence = waiting.isEmpty() ? -1 : nextSequence();
+                sequence = waiting.isEmpty() ? -1 : tryAllocateSequence();
                 if (sequence < 0) {
                     isAnyWaiting = !waiting.isEmpty();
                     return;
                 }
                 next = waiting.remove();
             }
-            next.proceed(sequence); // Start the command outside the lock, because its callbacks may run immediately.
+            next.startWithSequence(
+                    sequence); // Start the command outside the lock, because its callbacks may run immediately.
         }
     }
 
     /** Fails the queued commands that have timed out, or all of them if the session has ended. */
-    private void turnAway(long nowNanos) {
-        List<Waiting> ended = new ArrayList<>();
+    private void expireQueuedCommands(long nowNanos) {
+        List<QueuedCommand> ended = new ArrayList<>();
         synchronized (waiting) {
-            waiting.removeIf(each -> (left || expired || each.deadlineNanos - nowNanos <= 0) && ended.add(each));
+            waiting.removeIf(
+                    each -> (closedOrDetached || expired || each.deadlineNanos - nowNanos <= 0) && ended.add(each));
         }
         ended.forEach(each -> each.completeExceptionally(
-                left || expired ? over(Effect.NONE) : refusal(", and the command" + " timed out in the queue")));
+                closedOrDetached || expired
+                        ? sessionEndedException(Effect.NONE)
+                        : overloadedException(", and the command" + " timed out in the queue")));
     }
 
     /** Allocates the next sequence number, or returns -1 if too many commands are in flight. */
-    private long nextSequence() {
-        advance();
+    private long tryAllocateSequence() {
+        advanceFirstUnanswered();
         while (true) {
             long next = nextSequence.get();
             if (next - firstUnanswered.get() >= maxUnanswered) {
@@ -207,7 +212,7 @@ public final class Session<R> {
         }
     }
 
-    private int position(long sequence) {
+    private int slotOf(long sequence) {
         return (int) (sequence % maxUnanswered);
     }
 
@@ -216,7 +221,7 @@ public final class Session<R> {
      * be able to resume the session elsewhere, store this number and, in order, all commands from this number on.
      */
     public long firstUnanswered() {
-        advance();
+        advanceFirstUnanswered();
         return firstUnanswered.get();
     }
 
@@ -224,16 +229,16 @@ public final class Session<R> {
      * Advances {@code firstUnanswered} past completed commands. It stops at a command that is in flight or not yet
      * stored in its slot, because the group would otherwise discard a result that a retry still needs (D§6.3).
      */
-    private void advance() {
+    private void advanceFirstUnanswered() {
         while (true) {
             long first = firstUnanswered.get();
-            SessionCommand command = commands.get(position(first));
+            SessionCommand command = commands.get(slotOf(first));
             if (command == null || command.sequence != first || !command.isDone() || detached) {
                 // Commands that detach() failed stay unacknowledged, so that the next owner can get their results.
                 return;
             }
             if (firstUnanswered.compareAndSet(first, first + 1)) {
-                commands.compareAndSet(position(first), command, null);
+                commands.compareAndSet(slotOf(first), command, null);
             }
         }
     }
@@ -250,10 +255,10 @@ public final class Session<R> {
      * @return a stage that completes when the group has deleted the session
      */
     public CompletionStage<Void> close() {
-        left = true;
-        turnAway(group.nanoTime());
-        Closing closing = new Closing();
-        closing.attempt();
+        closedOrDetached = true;
+        expireQueuedCommands(group.nanoTime());
+        CloseRequest closing = new CloseRequest();
+        closing.sendAttempt();
         return closing;
     }
 
@@ -264,8 +269,8 @@ public final class Session<R> {
      */
     public void detach() {
         detached = true;
-        left = true;
-        group.left(this);
+        closedOrDetached = true;
+        group.unregisterSession(this);
         group.execute(() -> {
             for (int i = 0; i < maxUnanswered; i++) {
                 SessionCommand command = commands.get(i);
@@ -273,45 +278,49 @@ public final class Session<R> {
                     command.completeExceptionally(new OutcomeUnknownException(this + " was detached"));
                 }
             }
-            turnAway(group.nanoTime());
+            expireQueuedCommands(group.nanoTime());
         });
     }
 
     /** Fails commands that have timed out, and sends a keep-alive if the session is idle. Called periodically. */
-    void look(long nowNanos) {
+    void onTimer(long nowNanos) {
         long end = nextSequence.get();
         for (long sequence = firstUnanswered(); sequence < end; sequence++) {
-            SessionCommand command = commands.get(position(sequence));
+            SessionCommand command = commands.get(slotOf(sequence));
             if (command != null && !command.isDone()) {
-                command.isOverdue(nowNanos);
+                command.failIfTimedOut(nowNanos);
             }
         }
-        letIn();
-        turnAway(nowNanos);
+        startQueuedCommands();
+        expireQueuedCommands(nowNanos);
         long timeoutNanos = group.config().timeout().toNanos();
-        if (!keepingAlive && !left && nowNanos - heardNanos >= timeoutNanos / KEEP_ALIVES_PER_TIMEOUT) {
-            keepingAlive = true;
-            group.send(new Request.KeepAlive(id, firstUnanswered()).encode(), new SessionGroup.Told<>(answer -> {
-                keepingAlive = false;
-                heard(answer);
-            }));
+        if (!keepAliveInFlight
+                && !closedOrDetached
+                && nowNanos - lastResponseNanos >= timeoutNanos / KEEP_ALIVES_PER_TIMEOUT) {
+            keepAliveInFlight = true;
+            group.send(
+                    new SessionRequest.KeepAlive(id, firstUnanswered()).encode(),
+                    new SessionGroup.ResponseCallback<>(answer -> {
+                        keepAliveInFlight = false;
+                        recordResponse(answer);
+                    }));
         }
-        if (left && firstUnanswered() == end) {
-            group.left(this);
+        if (closedOrDetached && firstUnanswered() == end) {
+            group.unregisterSession(this);
         }
     }
 
     /** Updates the session's status from the group's response, which is null if the request failed. */
-    private void heard(@Nullable Answer<R> answer) {
+    private void recordResponse(@Nullable Answer<R> answer) {
         if (answer instanceof Answer.Expired) {
             expired = true;
-            group.left(this);
+            group.unregisterSession(this);
         } else if (answer != null) {
-            heardNanos = group.nanoTime();
+            lastResponseNanos = group.nanoTime();
         }
     }
 
-    private RaftException over(Effect effect) {
+    private RaftException sessionEndedException(Effect effect) {
         return new SessionExpiredException(this + (expired ? " has expired" : " was closed or detached"), effect);
     }
 
@@ -325,53 +334,53 @@ public final class Session<R> {
         private final long sequence;
         private final ByteBuffer request;
 
-        SessionCommand(long sequence, ByteBuffer command, long patienceNanos) {
-            super(group, patienceNanos, resumed);
+        SessionCommand(long sequence, ByteBuffer command, long timeoutNanos) {
+            super(group, timeoutNanos, resumed);
             this.sequence = sequence;
-            this.request = new Request.Execute(id, sequence, 1, command).encode();
+            this.request = new SessionRequest.Execute(id, sequence, 1, command).encode();
         }
 
         @Override
-        ByteBuffer request() {
-            Request.answeredBelow(request, firstUnanswered());
+        ByteBuffer encodeRequest() {
+            SessionRequest.setFirstUnanswered(request, firstUnanswered());
             return request;
         }
 
         @Override
-        void answered(Answer<R> answer) {
-            heard(answer);
+        void onResponse(Answer<R> answer) {
+            recordResponse(answer);
             if (answer instanceof Answer.Result<R> result) {
                 complete(result.value());
             } else if (answer instanceof Answer.Full) {
-                tryLater(new NotAcceptedException(
+                scheduleRetry(new NotAcceptedException(
                         Refusal.OVERLOADED,
                         0,
                         Session.this + " has reached its limit of commands in flight" + " (max-unanswered)"));
             } else if (answer instanceof Answer.Expired) {
-                completeExceptionally(over(effect()));
+                completeExceptionally(sessionEndedException(possibleEffect()));
             } else {
                 completeExceptionally(new OutcomeUnknownException("command " + sequence + " of " + Session.this
                         + " was already completed or abandoned, and its" + " result is no longer stored"));
             }
-            letIn();
+            startQueuedCommands();
         }
     }
 
     /** A request to close the session, which is retried until it is applied or times out. */
-    private final class Closing extends RetryingRequest<R, Void> {
-        Closing() {
+    private final class CloseRequest extends RetryingRequest<R, Void> {
+        CloseRequest() {
             super(group, group.config().patience().toNanos(), false);
         }
 
         @Override
-        ByteBuffer request() {
-            return new Request.Close(id).encode();
+        ByteBuffer encodeRequest() {
+            return new SessionRequest.Close(id).encode();
         }
 
         @Override
         @SuppressWarnings("NullAway") // A Void future can only be completed with null.
-        void answered(Answer<R> answer) {
-            group.left(Session.this);
+        void onResponse(Answer<R> answer) {
+            group.unregisterSession(Session.this);
             complete(null);
         }
     }

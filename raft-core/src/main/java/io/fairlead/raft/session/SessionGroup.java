@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result type of the state machine
  */
 public final class SessionGroup<R> implements RaftGroup<R> {
-    private static final long MIN_LOOK_NANOS = 1_000_000;
+    private static final long MIN_CHECK_INTERVAL_NANOS = 1_000_000;
     private static final int TICKS_PER_TIMEOUT = 8;
-    private static final int LOOKS_PER_TICK = 2;
-    private static final int LOOKS_PER_PATIENCE = 16;
+    private static final int CHECKS_PER_TICK = 2;
+    private static final int CHECKS_PER_COMMAND_TIMEOUT = 16;
 
     private final RaftGroup<Answer<R>> group;
     private final IntSupplier sessions;
@@ -51,12 +51,12 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     private final Clock clock;
     private final Worker worker;
     private final LeaderClock leaderClock;
-    private final long lookNanos;
+    private final long checkIntervalNanos;
     private final ConcurrentSkipListMap<Long, Session<R>> open = new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<Long, RetryingRequest<R, ?>> waiting = new ConcurrentSkipListMap<>();
-    private final AtomicLong tickets = new AtomicLong();
+    private final ConcurrentSkipListMap<Long, RetryingRequest<R, ?>> scheduledRetries = new ConcurrentSkipListMap<>();
+    private final AtomicLong retryIds = new AtomicLong();
     private final CompletableFuture<Void> ended;
-    private boolean ticking;
+    private boolean clockUpdateInFlight;
 
     /**
      * Adds sessions to a group.
@@ -79,13 +79,13 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         this.clock = clock;
         this.worker = worker;
         long tickNanos = config.timeout().toNanos() / TICKS_PER_TIMEOUT;
-        this.lookNanos = Math.max(
-                MIN_LOOK_NANOS,
-                Math.min(tickNanos / LOOKS_PER_TICK, config.patience().toNanos() / LOOKS_PER_PATIENCE));
+        this.checkIntervalNanos = Math.max(
+                MIN_CHECK_INTERVAL_NANOS,
+                Math.min(tickNanos / CHECKS_PER_TICK, config.patience().toNanos() / CHECKS_PER_COMMAND_TIMEOUT));
         this.leaderClock = new LeaderClock(clock.nanoTime(), tickNanos, tickNanos);
-        lookLater();
-        this.ended =
-                group.stopped().whenComplete((none, failure) -> waiting.keySet().forEach(this::attemptNow));
+        scheduleTimer();
+        this.ended = group.stopped()
+                .whenComplete((none, failure) -> scheduledRetries.keySet().forEach(this::runRetry));
     }
 
     /**
@@ -97,8 +97,8 @@ public final class SessionGroup<R> implements RaftGroup<R> {
      * @return the open session, which is kept alive automatically
      */
     public CompletionStage<Session<R>> openSession() {
-        Opening opening = new Opening();
-        opening.attempt();
+        OpenRequest opening = new OpenRequest();
+        opening.sendAttempt();
         return opening;
     }
 
@@ -129,24 +129,25 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     /**
      * Returns the deadlock check for the futures of session requests. It is the same as for the group's stop future.
      */
-    Runnable guard() {
+    Runnable deadlockGuard() {
         return GuardedFuture.guardOf(ended);
     }
 
     /** A request to open a session, which is retried until it is applied or times out. */
-    private final class Opening extends RetryingRequest<R, Session<R>> {
-        Opening() {
+    private final class OpenRequest extends RetryingRequest<R, Session<R>> {
+        OpenRequest() {
             super(SessionGroup.this, config.patience().toNanos(), false);
         }
 
         @Override
-        ByteBuffer request() {
-            return new Request.Open(newName(), config.timeout().toNanos(), config.maxUnanswered(), config.maxSessions())
+        ByteBuffer encodeRequest() {
+            return new SessionRequest.Open(
+                            newSessionId(), config.timeout().toNanos(), config.maxUnanswered(), config.maxSessions())
                     .encode();
         }
 
         @Override
-        void answered(Answer<R> answer) {
+        void onResponse(Answer<R> answer) {
             if (answer instanceof Answer.Opened<R> opened) {
                 Session<R> session = new Session<>(SessionGroup.this, opened.session(), 1, false);
                 open.put(session.id(), session);
@@ -159,10 +160,10 @@ public final class SessionGroup<R> implements RaftGroup<R> {
      * Returns a new random session ID, derived from the group's random proposal source. Bit 62 is set, so the ID cannot
      * be 0 or a log index, which older releases use as IDs.
      */
-    private long newName() {
-        Entry numbered = group.newProposal(ByteBuffer.allocate(0));
-        long drawn = new SplittableRandom(numbered.source() + numbered.sequence()).nextLong();
-        return (drawn & Long.MAX_VALUE) | (1L << 62);
+    private long newSessionId() {
+        Entry proposal = group.newProposal(ByteBuffer.allocate(0));
+        long random = new SplittableRandom(proposal.source() + proposal.sequence()).nextLong();
+        return (random & Long.MAX_VALUE) | (1L << 62);
     }
 
     SessionConfig<R> config() {
@@ -182,71 +183,74 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     }
 
     /** Retries a request after a delay. If the group stops first, the retry runs immediately and fails. */
-    void attemptLater(RetryingRequest<R, ?> errand, long pauseNanos) {
-        long ticket = tickets.incrementAndGet();
-        waiting.put(ticket, errand);
-        worker.schedule(pauseNanos, () -> attemptNow(ticket));
+    void scheduleRetry(RetryingRequest<R, ?> request, long delayNanos) {
+        long retryId = retryIds.incrementAndGet();
+        scheduledRetries.put(retryId, request);
+        worker.schedule(delayNanos, () -> runRetry(retryId));
         if (group.isStopped()) {
-            attemptNow(ticket);
+            runRetry(retryId);
         }
     }
 
-    private void attemptNow(long ticket) {
-        RetryingRequest<R, ?> errand = waiting.remove(ticket);
-        if (errand != null) {
-            errand.attempt();
+    private void runRetry(long retryId) {
+        RetryingRequest<R, ?> request = scheduledRetries.remove(retryId);
+        if (request != null) {
+            request.sendAttempt();
         }
     }
 
     /** Stops the keep-alives and timeout checks of a session. */
-    void left(Session<R> session) {
+    void unregisterSession(Session<R> session) {
         open.remove(session.id(), session);
     }
 
     /** A proposal callback that passes the response to a consumer, or null if the proposal failed. */
-    static final class Told<R> implements ProposalCallback<Answer<R>> {
-        private final Consumer<@Nullable Answer<R>> told;
+    static final class ResponseCallback<R> implements ProposalCallback<Answer<R>> {
+        private final Consumer<@Nullable Answer<R>> consumer;
 
-        Told(Consumer<@Nullable Answer<R>> told) {
-            this.told = told;
+        ResponseCallback(Consumer<@Nullable Answer<R>> consumer) {
+            this.consumer = consumer;
         }
 
         @Override
         public void onApplied(long index, Answer<R> answer) {
-            told.accept(answer);
+            consumer.accept(answer);
         }
 
         @Override
         public void onFailed(RaftException failure) {
-            told.accept(null);
+            consumer.accept(null);
         }
     }
 
-    private void lookLater() {
-        worker.schedule(lookNanos, this::look);
+    private void scheduleTimer() {
+        worker.schedule(checkIntervalNanos, this::onTimer);
     }
 
-    private void look() {
+    private void onTimer() {
         if (group.isStopped()) {
             return;
         }
         long now = nanoTime();
-        open.values().forEach(session -> session.look(now));
+        open.values().forEach(session -> session.onTimer(now));
         RaftStatus status = group.status();
-        if (leaderClock.look(now) && status.role() == RaftStatus.Role.LEADER && sessions.getAsInt() > 0 && !ticking) {
-            ticking = true;
+        if (leaderClock.advanceClock(now)
+                && status.role() == RaftStatus.Role.LEADER
+                && sessions.getAsInt() > 0
+                && !clockUpdateInFlight) {
+            clockUpdateInFlight = true;
             send(
-                    new Request.Clock(status.term(), leaderClock.read()).encode(),
-                    new Told<>(answer -> worker.execute(() -> ticking = false)));
+                    new SessionRequest.Clock(status.term(), leaderClock.takeReading()).encode(),
+                    new ResponseCallback<>(answer -> worker.execute(() -> clockUpdateInFlight = false)));
         }
-        lookLater();
+        scheduleTimer();
     }
 
     // The following methods implement RaftGroup. Their commands use no session and are not deduplicated.
 
     @Override
     public CompletionStage<R> propose(ByteBuffer command) {
-        CompletableFuture<R> future = new GuardedFuture<>(guard());
+        CompletableFuture<R> future = new GuardedFuture<>(deadlockGuard());
         propose(newProposal(command), new ProposalCallback<R>() {
             @Override
             public void onApplied(long index, R result) {
@@ -285,7 +289,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
 
     @Override
     public Entry newProposal(ByteBuffer command) {
-        return group.newProposal(new Request.Plain(command).encode());
+        return group.newProposal(new SessionRequest.Plain(command).encode());
     }
 
     @Override

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result type of the state machine
  */
 public final class SessionMachine<R> implements StateMachine<Answer<R>> {
-    private static final long SNAPSHOT_MARK = 0x666C_7365_7373_0001L;
+    private static final long SNAPSHOT_MAGIC = 0x666C_7365_7373_0001L;
 
     private final StateMachine<R> stateMachine;
-    private final @Nullable KeepsSessions<R> keeper;
-    private final TableFormat<R> format;
-    private final TableRows<R> rows;
+    private final @Nullable KeepsSessions<R> persistentMachine;
+    private final SessionTableCodec<R> format;
+    private final SessionRowStore<R> rows;
     private final SessionTable<R> table;
     private volatile int sessions;
 
@@ -48,11 +48,11 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
      */
     public SessionMachine(StateMachine<R> stateMachine, ResultCodec<R> codec) {
         this.stateMachine = stateMachine;
-        this.keeper = stateMachine instanceof KeepsSessions<R> found ? found : null;
-        this.format = new TableFormat<>(codec);
-        this.rows = new TableRows<>(format);
-        this.table = new SessionTable<>(keeper == null ? new TableJournal<>() {} : rows);
-        readRows();
+        this.persistentMachine = stateMachine instanceof KeepsSessions<R> found ? found : null;
+        this.format = new SessionTableCodec<>(codec);
+        this.rows = new SessionRowStore<>(format);
+        this.table = new SessionTable<>(persistentMachine == null ? new SessionTableListener<>() {} : rows);
+        loadSessionTable();
     }
 
     /** {@return the wrapped state machine} */
@@ -81,10 +81,10 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         try {
             batch.execute();
         } catch (RuntimeException | Error e) {
-            batch.lookAtFailed(commands);
+            batch.markFailedCommand(commands);
             throw e;
         }
-        batch.answer(results);
+        batch.deliverResults(results);
         sessions = table.size();
     }
 
@@ -92,41 +92,42 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
     private final class Batch {
         private final List<Supplier<? extends @Nullable Answer<R>>> answers = new ArrayList<>();
         private final List<Command> executed = new ArrayList<>();
-        private final List<KeptAnswer<R>> executedAnswers = new ArrayList<>();
+        private final List<CachedResult<R>> executedResults = new ArrayList<>();
         private long lastIndex;
-        private int executedWell;
+        private int completedCount;
 
         void add(Command command) {
             long index = command.index();
             lastIndex = index;
-            Request request = Request.decode(command.payload());
-            if (request instanceof Request.Execute execute) {
+            SessionRequest request = SessionRequest.decode(command.payload());
+            if (request instanceof SessionRequest.Execute execute) {
                 answers.add(table.execute(
                         execute,
                         index,
-                        answer -> execute(new Command(index, command.term(), execute.command(), true), answer)));
-            } else if (request instanceof Request.Plain plain) {
-                KeptAnswer<R> answer = new KeptAnswer<>(0);
+                        answer -> queueForExecution(
+                                new Command(index, command.term(), execute.command(), true), answer)));
+            } else if (request instanceof SessionRequest.Plain plain) {
+                CachedResult<R> answer = new CachedResult<>(0);
                 answers.add(command.awaited() ? answer : () -> null);
-                execute(new Command(index, command.term(), plain.command(), command.awaited()), answer);
+                queueForExecution(new Command(index, command.term(), plain.command(), command.awaited()), answer);
             } else {
-                Answer<R> answer = change(request, command);
+                Answer<R> answer = applySessionOperation(request, command);
                 answers.add(() -> answer);
             }
         }
 
-        private void execute(Command command, KeptAnswer<R> answer) {
+        private void queueForExecution(Command command, CachedResult<R> answer) {
             executed.add(command);
-            executedAnswers.add(answer);
+            executedResults.add(answer);
         }
 
         void execute() {
             Results<R> results = (position, result) -> {
-                executedAnswers.get(position).complete(result);
-                executedWell = position + 1;
+                executedResults.get(position).complete(result);
+                completedCount = position + 1;
             };
-            if (keeper != null) {
-                keeper.applyAll(executed, lastIndex, results, rows::writeTo);
+            if (persistentMachine != null) {
+                persistentMachine.applyAll(executed, lastIndex, results, rows::writeTo);
             } else if (!executed.isEmpty()) {
                 stateMachine.applyAll(executed, results);
             }
@@ -135,9 +136,9 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         /**
          * Accesses the failed command in the list, because the runtime's error message names the command accessed last.
          */
-        void lookAtFailed(List<Command> commands) {
-            if (executedWell < executed.size()) {
-                long index = executed.get(executedWell).index();
+        void markFailedCommand(List<Command> commands) {
+            if (completedCount < executed.size()) {
+                long index = executed.get(completedCount).index();
                 int position = 0;
                 while (commands.get(position).index() < index) {
                     position++;
@@ -145,7 +146,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
             }
         }
 
-        void answer(Results<Answer<R>> results) {
+        void deliverResults(Results<Answer<R>> results) {
             for (int i = 0; i < answers.size(); i++) {
                 Answer<R> answer = answers.get(i).get();
                 if (answer != null) {
@@ -155,15 +156,15 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         }
     }
 
-    private Answer<R> change(Request request, Command command) {
-        if (request instanceof Request.Open open) {
+    private Answer<R> applySessionOperation(SessionRequest request, Command command) {
+        if (request instanceof SessionRequest.Open open) {
             return table.open(open, command.index());
-        } else if (request instanceof Request.KeepAlive alive) {
+        } else if (request instanceof SessionRequest.KeepAlive alive) {
             return table.keepAlive(alive, command.index());
-        } else if (request instanceof Request.Close close) {
+        } else if (request instanceof SessionRequest.Close close) {
             return table.close(close);
-        } else if (request instanceof Request.Clock clock) {
-            return table.clock(clock, command.term());
+        } else if (request instanceof SessionRequest.Clock clock) {
+            return table.applyClockReading(clock, command.term());
         }
         throw new AssertionError(request);
     }
@@ -181,7 +182,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
     @Override
     public long durableIndex() {
         long index = stateMachine.durableIndex();
-        if (index != 0 && keeper == null) {
+        if (index != 0 && persistentMachine == null) {
             throw new IllegalStateException(stateMachine.getClass().getName() + " persists its state up to entry "
                     + index + ", but not the sessions: implement KeepsSessions, or open the group without sessions");
         }
@@ -190,36 +191,36 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
 
     @Override
     public Snapshot snapshot() {
-        return withSessions(stateMachine.snapshot());
+        return addSessionTable(stateMachine.snapshot());
     }
 
     @Override
     public Snapshot snapshotAt(long lastIncludedIndex) {
-        return withSessions(stateMachine.snapshotAt(lastIncludedIndex));
+        return addSessionTable(stateMachine.snapshotAt(lastIncludedIndex));
     }
 
     /**
      * Adds a copy of the session table to a snapshot, unless the state machine stores the table itself. Without it, a
      * member that restored the snapshot would treat retries differently from the other members (D§6.3).
      */
-    private Snapshot withSessions(Snapshot frozen) {
-        if (keeper != null) {
+    private Snapshot addSessionTable(Snapshot frozen) {
+        if (persistentMachine != null) {
             return frozen;
         }
-        SessionTable<R> frozenTable = new SessionTable<>(new TableJournal<>() {});
+        SessionTable<R> frozenTable = new SessionTable<>(new SessionTableListener<>() {});
         frozenTable
                 .time()
                 .reset(
                         table.time().term(),
                         table.time().readingNanos(),
                         table.time().nowNanos());
-        table.inOrderOfUse().forEach(session -> frozenTable.add(session.copy()));
+        table.sessionsInLruOrder().forEach(session -> frozenTable.add(session.copy()));
 
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 DataOutputStream data = new DataOutputStream(out);
-                data.writeLong(SNAPSHOT_MARK);
+                data.writeLong(SNAPSHOT_MAGIC);
                 format.writeTable(frozenTable, data);
                 data.flush();
                 frozen.writeTo(out);
@@ -234,9 +235,9 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
 
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
-        if (keeper == null) {
+        if (persistentMachine == null) {
             DataInputStream data = new DataInputStream(snapshot);
-            if (data.readLong() != SNAPSHOT_MARK) {
+            if (data.readLong() != SNAPSHOT_MAGIC) {
                 throw new IOException("the snapshot was taken by a member without sessions: open the group with a"
                         + " SessionConfig on all members or on none");
             }
@@ -244,14 +245,14 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
             format.readTable(table, data);
         }
         stateMachine.restore(snapshot, lastIncludedIndex);
-        readRows();
+        loadSessionTable();
     }
 
     /** Loads the session table from a persistent state machine, and updates the session count. */
-    private void readRows() {
-        if (keeper != null) {
+    private void loadSessionTable() {
+        if (persistentMachine != null) {
             try {
-                rows.read(keeper, table);
+                rows.loadTable(persistentMachine, table);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

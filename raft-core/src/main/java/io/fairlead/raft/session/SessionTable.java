@@ -17,31 +17,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionTable<R> {
     // The least recently used session comes first.
-    private final LinkedHashMap<Long, ClientRecord<R>> sessions = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Long, SessionRecord<R>> sessions = new LinkedHashMap<>(16, 0.75f, true);
     private final LogTime time = new LogTime();
-    private final TableJournal<R> journal;
+    private final SessionTableListener<R> listener;
 
-    SessionTable(TableJournal<R> journal) {
-        this.journal = journal;
+    SessionTable(SessionTableListener<R> listener) {
+        this.listener = listener;
     }
 
     /**
      * Opens a session, and evicts the least recently used ones if the table is full. The limit comes from the log
      * entry, because members with different local settings would evict different sessions and diverge (D§6.3).
      */
-    Answer<R> open(Request.Open open, long index) {
+    Answer<R> open(SessionRequest.Open open, long index) {
         while (!sessions.isEmpty() && sessions.size() >= open.maxSessions()) {
-            end(eldest());
+            removeSession(leastRecentlyUsed());
         }
-        long id = open.name() == 0 ? index : open.name();
-        ClientRecord<R> opened =
-                new ClientRecord<>(id, open.timeoutNanos(), open.maxAnswers(), 1, time.nowNanos(), index);
+        long id = open.sessionId() == 0 ? index : open.sessionId();
+        SessionRecord<R> opened =
+                new SessionRecord<>(id, open.timeoutNanos(), open.maxResults(), 1, time.nowNanos(), index);
         sessions.put(id, opened);
-        journal.used(opened);
+        listener.onSessionUsed(opened);
         return new Answer.Opened<>(id);
     }
 
-    private ClientRecord<R> eldest() {
+    private SessionRecord<R> leastRecentlyUsed() {
         return sessions.values().iterator().next();
     }
 
@@ -54,56 +54,56 @@ final class SessionTable<R> {
      *
      * @param execute called to execute the command and set its result, unless it is a duplicate or is rejected
      */
-    Supplier<Answer<R>> execute(Request.Execute request, long index, Execution<R> execute) {
-        ClientRecord<R> session = use(request.session(), index, request.firstUnanswered());
+    Supplier<Answer<R>> execute(SessionRequest.Execute request, long index, CommandExecutor<R> execute) {
+        SessionRecord<R> session = renewSession(request.session(), index, request.firstUnanswered());
         if (session == null) {
             return Answer.Expired::new;
         }
         if (request.sequence() < session.firstUnanswered()) {
             return Answer.Forgotten::new;
         }
-        KeptAnswer<R> before = session.answer(request.sequence());
-        if (before != null) {
-            return before;
+        CachedResult<R> cached = session.cachedResult(request.sequence());
+        if (cached != null) {
+            return cached;
         }
         if (session.isFull()) {
             return Answer.Full::new;
         }
-        KeptAnswer<R> answer = new KeptAnswer<>(request.sequence());
-        session.keep(answer);
-        journal.kept(session, answer);
+        CachedResult<R> answer = new CachedResult<>(request.sequence());
+        session.cacheResult(answer);
+        listener.onResultCached(session, answer);
         execute.execute(answer);
         return answer;
     }
 
     /** Executes a command that was not executed before. */
-    interface Execution<R> {
+    interface CommandExecutor<R> {
         /** Executes the command and sets its result, at the latest by the end of the batch. */
-        void execute(KeptAnswer<R> answer);
+        void execute(CachedResult<R> answer);
     }
 
     /** Renews a session, or returns {@code Expired} if it no longer exists. */
-    Answer<R> keepAlive(Request.KeepAlive request, long index) {
-        return use(request.session(), index, request.firstUnanswered()) == null
+    Answer<R> keepAlive(SessionRequest.KeepAlive request, long index) {
+        return renewSession(request.session(), index, request.firstUnanswered()) == null
                 ? new Answer.Expired<>()
                 : new Answer.Done<>();
     }
 
-    private @Nullable ClientRecord<R> use(long id, long index, long firstUnanswered) {
-        ClientRecord<R> session = sessions.get(id);
+    private @Nullable SessionRecord<R> renewSession(long id, long index, long firstUnanswered) {
+        SessionRecord<R> session = sessions.get(id);
         if (session != null) {
-            session.used(index, time.nowNanos());
-            session.answeredBelow(firstUnanswered, sequence -> journal.forgotten(id, sequence));
-            journal.used(session);
+            session.recordActivity(index, time.nowNanos());
+            session.discardResultsBelow(firstUnanswered, sequence -> listener.onResultDiscarded(id, sequence));
+            listener.onSessionUsed(session);
         }
         return session;
     }
 
     /** Removes a session at its client's request. Closing an unknown session succeeds too. */
-    Answer<R> close(Request.Close request) {
-        ClientRecord<R> session = sessions.get(request.session());
+    Answer<R> close(SessionRequest.Close request) {
+        SessionRecord<R> session = sessions.get(request.session());
         if (session != null) {
-            end(session);
+            removeSession(session);
         }
         return new Answer.Done<>();
     }
@@ -112,27 +112,27 @@ final class SessionTable<R> {
      * Advances the log time by a leader's clock reading, and removes expired sessions. Expiry must not use the local
      * clock: one member would execute a command that another rejects, and their states would diverge (D§6.3).
      */
-    Answer<R> clock(Request.Clock clock, long term) {
+    Answer<R> applyClockReading(SessionRequest.Clock clock, long term) {
         if (clock.term() == term) {
             time.advance(term, clock.readingNanos());
-            journal.time(time);
-            List<ClientRecord<R>> expired = new ArrayList<>();
-            for (ClientRecord<R> session : sessions.values()) {
+            listener.onTimeAdvanced(time);
+            List<SessionRecord<R>> expired = new ArrayList<>();
+            for (SessionRecord<R> session : sessions.values()) {
                 if (session.isExpired(time.nowNanos())) {
                     expired.add(session);
                 }
             }
-            expired.forEach(this::end);
+            expired.forEach(this::removeSession);
         }
         return new Answer.Done<>();
     }
 
-    private void end(ClientRecord<R> session) {
+    private void removeSession(SessionRecord<R> session) {
         sessions.remove(session.id());
-        for (KeptAnswer<R> answer : session.answers()) {
-            journal.forgotten(session.id(), answer.sequence());
+        for (CachedResult<R> answer : session.results()) {
+            listener.onResultDiscarded(session.id(), answer.sequence());
         }
-        journal.ended(session.id());
+        listener.onSessionRemoved(session.id());
     }
 
     int size() {
@@ -144,7 +144,7 @@ final class SessionTable<R> {
     }
 
     /** Returns the sessions, least recently used first. */
-    Collection<ClientRecord<R>> inOrderOfUse() {
+    Collection<SessionRecord<R>> sessionsInLruOrder() {
         return sessions.values();
     }
 
@@ -155,7 +155,7 @@ final class SessionTable<R> {
     }
 
     /** Adds a restored or copied session. Sessions must be added least recently used first. */
-    void add(ClientRecord<R> session) {
+    void add(SessionRecord<R> session) {
         sessions.put(session.id(), session);
     }
 }

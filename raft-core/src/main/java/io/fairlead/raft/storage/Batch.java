@@ -33,12 +33,12 @@ record Batch(Header header, Write write) {
      * recycled file, or a misdirected write, would be accepted as part of the log.
      *
      * @param number the batch number, consecutive across all segments
-     * @param synced the number of the last batch that was durable when this batch was written
+     * @param syncedBatch the number of the last batch that was durable when this batch was written
      * @param flags the optional fields that the body starts with, and whether the batch is a close marker
      * @param bodyBytes the length of the body
      * @param bodyCrc the checksum of the body
      */
-    record Header(long number, long synced, int flags, int bodyBytes, int bodyCrc) {
+    record Header(long number, long syncedBatch, int flags, int bodyBytes, int bodyCrc) {
         int bytes() {
             return HEADER_BYTES + bodyBytes;
         }
@@ -51,7 +51,7 @@ record Batch(Header header, Write write) {
          * Returns whether this batch is the close marker, which a clean shutdown writes after syncing all earlier
          * batches.
          */
-        boolean isClosing() {
+        boolean isCloseMarker() {
             return (flags & CLOSED) != 0;
         }
 
@@ -129,17 +129,18 @@ record Batch(Header header, Write write) {
      * Decodes the batch header at the given buffer offset. Returns null unless the header is valid for this segment and
      * file position.
      */
-    static @Nullable Header header(ByteBuffer bytes, int at, int salt, long position) {
-        if (bytes.getInt(at) != MAGIC
-                || bytes.getInt(at + HEADER_CRC) != (crc(bytes, at, at + HEADER_CRC) ^ salt ^ (int) position)) {
+    static @Nullable Header decodeHeader(ByteBuffer bytes, int offset, int salt, long position) {
+        if (bytes.getInt(offset) != MAGIC
+                || bytes.getInt(offset + HEADER_CRC)
+                        != (crc(bytes, offset, offset + HEADER_CRC) ^ salt ^ (int) position)) {
             return null;
         }
         return new Header(
-                bytes.getLong(at + 8),
-                bytes.getLong(at + 16),
-                bytes.getInt(at + 24),
-                bytes.getInt(at + 4),
-                bytes.getInt(at + BODY_CRC));
+                bytes.getLong(offset + 8),
+                bytes.getLong(offset + 16),
+                bytes.getInt(offset + 24),
+                bytes.getInt(offset + 4),
+                bytes.getInt(offset + BODY_CRC));
     }
 
     /**
@@ -148,17 +149,17 @@ record Batch(Header header, Write write) {
      *
      * @throws IllegalArgumentException if the batch is malformed although its checksum matches
      */
-    static @Nullable Batch decode(Header header, ByteBuffer bytes, int at) {
-        int end = at + header.bytes();
+    static @Nullable Batch decode(Header header, ByteBuffer bytes, int offset) {
+        int end = offset + header.bytes();
         if (header.entriesOffset() > header.bytes()) {
             throw new IllegalArgumentException(
                     "corrupt Raft log: a batch of " + header.bytes() + " bytes is too short for its flags");
         }
-        if (crc(bytes, at + HEADER_BYTES, end) != header.bodyCrc) {
+        if (crc(bytes, offset + HEADER_BYTES, end) != header.bodyCrc) {
             return null;
         }
         int flags = header.flags;
-        int next = at + HEADER_BYTES;
+        int next = offset + HEADER_BYTES;
         EntryId reset = null;
         if ((flags & RESET) != 0) {
             reset = new EntryId(bytes.getLong(next), bytes.getLong(next + 8));

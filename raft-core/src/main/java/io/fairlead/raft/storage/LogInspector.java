@@ -24,7 +24,7 @@ public final class LogInspector {
      * The number of times a log is read before it is reported as corrupt, because a concurrent write can look like
      * corruption.
      */
-    private static final int LOOKS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final Disk disk;
     private final String directory;
@@ -40,24 +40,24 @@ public final class LogInspector {
      *
      * @param path the file's path
      * @param bytes the file's size
-     * @param begin the header, or null if it is unreadable
-     * @param end the footer, or null if the segment is still active or its footer is corrupt
+     * @param header the header, or null if it is unreadable
+     * @param footer the footer, or null if the segment is still active or its footer is corrupt
      */
     public record SegmentInfo(
             String path,
             long bytes,
-            @Nullable Begin begin,
-            @Nullable End end) {}
+            @Nullable HeaderInfo header,
+            @Nullable FooterInfo footer) {}
 
     /**
      * The contents of a segment header.
      *
-     * @param owner a description of the member that owns the log
+     * @param readOwner a description of the member that owns the log
      * @param firstBatch the number of the first batch
      * @param prev the last entry before this segment
      * @param hardState the hard state when this segment was created
      */
-    public record Begin(long sequence, String owner, long firstBatch, EntryId prev, HardState hardState) {}
+    public record HeaderInfo(long sequence, String readOwner, long firstBatch, EntryId prev, HardState hardState) {}
 
     /**
      * The contents of a segment footer.
@@ -67,7 +67,7 @@ public final class LogInspector {
      * @param bytes the offset at which the batches end
      * @param marks the number of entries in the sparse index
      */
-    public record End(long lastBatch, EntryId last, long bytes, int marks) {}
+    public record FooterInfo(long lastBatch, EntryId last, long bytes, int marks) {}
 
     /**
      * A batch and its location in the log.
@@ -85,17 +85,17 @@ public final class LogInspector {
      * @param last the last entry
      * @param batches the number of the last batch
      * @param closed whether the log was closed cleanly
-     * @param brokenFooters the segments with readable batches but a corrupt footer
+     * @param corruptFooters the segments with readable batches but a corrupt footer
      * @param damage the corruption found, or null if the log is intact
      */
-    public record Verdict(
+    public record VerificationResult(
             EntryId beforeFirst,
             EntryId last,
             HardState hardState,
             int segments,
             long batches,
             boolean closed,
-            List<String> brokenFooters,
+            List<String> corruptFooters,
             @Nullable Damage damage) {}
 
     /** Receives the batches of a segment in order. */
@@ -107,7 +107,7 @@ public final class LogInspector {
     /** Lists the segment files, oldest first. Reads only their headers and footers. */
     public List<SegmentInfo> segments() throws IOException {
         List<SegmentInfo> found = new ArrayList<>();
-        for (String name : names()) {
+        for (String name : segmentNames()) {
             if (disk.exists(path(name))) { // A concurrent compaction may have deleted the file.
                 try (DiskFile file = disk.open(path(name), false)) {
                     found.add(describe(name, file));
@@ -126,13 +126,15 @@ public final class LogInspector {
         return new SegmentInfo(
                 path(name),
                 file.size(),
-                new Begin(
+                new HeaderInfo(
                         header.sequence(),
                         header.owner().toString(),
                         header.firstBatch(),
                         header.prev(),
                         header.hardState()),
-                footer == null ? null : new End(footer.lastBatch(), footer.last(), footer.end(), footer.marks()));
+                footer == null
+                        ? null
+                        : new FooterInfo(footer.lastBatch(), footer.last(), footer.end(), footer.marks()));
     }
 
     /**
@@ -149,16 +151,16 @@ public final class LogInspector {
             }
             SegmentScanner scanner = new SegmentScanner(file, header.salt());
             long offset = scanner.position();
-            boolean goOn = true;
-            for (Batch batch = scanner.next(); batch != null && goOn; batch = scanner.next()) {
-                Batch.Header about = batch.header();
-                goOn = visitor.visit(new BatchInfo(
+            boolean proceed = true;
+            for (Batch batch = scanner.next(); batch != null && proceed; batch = scanner.next()) {
+                Batch.Header batchHeader = batch.header();
+                proceed = visitor.visit(new BatchInfo(
                         segment.path(),
                         offset,
-                        about.bytes(),
-                        about.number(),
-                        about.synced(),
-                        about.isClosing(),
+                        batchHeader.bytes(),
+                        batchHeader.number(),
+                        batchHeader.syncedBatch(),
+                        batchHeader.isCloseMarker(),
                         batch.write()));
                 offset = scanner.position();
             }
@@ -167,17 +169,17 @@ public final class LogInspector {
     }
 
     /** Verifies the whole log with the same checks that run when a member opens it. */
-    public Verdict verify() throws IOException {
-        Verdict verdict = look();
-        for (int looks = 1; looks < LOOKS && verdict.damage != null; looks++) {
-            verdict = look();
+    public VerificationResult verify() throws IOException {
+        VerificationResult result = verifyWithRetry();
+        for (int attempts = 1; attempts < MAX_ATTEMPTS && result.damage != null; attempts++) {
+            result = verifyWithRetry();
         }
-        return verdict;
+        return result;
     }
 
     /** Returns the state that a member would recover from this log, without filling the cache of recent entries. */
-    public Recovered recovered() throws IOException {
-        LogRecovery recovery = new LogRecovery(disk, directory, owner(), 0);
+    public Recovered readRecoveredState() throws IOException {
+        LogRecovery recovery = new LogRecovery(disk, directory, readOwner(), 0);
         Recovered found = recovery.run();
         for (Segment segment : recovery.segments()) {
             segment.close();
@@ -185,16 +187,16 @@ public final class LogInspector {
         return found;
     }
 
-    private Verdict look() throws IOException {
+    private VerificationResult verifyWithRetry() throws IOException {
         try {
-            return lookOnce();
+            return verifyOnce();
         } catch (NoSuchFileException e) {
-            return lookOnce(); // A segment was compacted meanwhile. That is rare, so one retry is enough.
+            return verifyOnce(); // A segment was compacted meanwhile. That is rare, so one retry is enough.
         }
     }
 
-    private Verdict lookOnce() throws IOException {
-        LogRecovery recovery = new LogRecovery(disk, directory, owner(), 0);
+    private VerificationResult verifyOnce() throws IOException {
+        LogRecovery recovery = new LogRecovery(disk, directory, readOwner(), 0);
         Recovered found = recovery.run();
         List<String> broken = new ArrayList<>();
         List<Segment> segments = recovery.segments();
@@ -209,7 +211,7 @@ public final class LogInspector {
                 segment.close();
             }
         }
-        return new Verdict(
+        return new VerificationResult(
                 found.beforeFirst(),
                 found.last(),
                 found.hardState(),
@@ -221,8 +223,8 @@ public final class LogInspector {
     }
 
     /** Returns the log's owner according to the oldest readable segment header. */
-    private SegmentHeader.Owner owner() throws IOException {
-        for (String name : names()) {
+    private SegmentHeader.Owner readOwner() throws IOException {
+        for (String name : segmentNames()) {
             try (DiskFile file = disk.open(path(name), false)) {
                 SegmentHeader header = LogRecovery.readHeader(file, name);
                 if (header != null) {
@@ -233,7 +235,7 @@ public final class LogInspector {
         return new SegmentHeader.Owner(0, 0, 0, 0);
     }
 
-    private List<String> names() throws IOException {
+    private List<String> segmentNames() throws IOException {
         return disk.list(directory).stream()
                 .filter(name -> name.endsWith(Segment.SUFFIX))
                 .toList();

@@ -37,19 +37,19 @@ final class LogRecovery {
 
     private final LogState state = new LogState();
     private final List<Segment> segments = new ArrayList<>();
-    private final List<String> superseded = new ArrayList<>();
+    private final List<String> unusableFiles = new ArrayList<>();
     private List<String> names = List.of();
     private long lastBatch;
     private long nextSequence = 1;
-    private long end;
+    private long endOffset;
     private boolean closed;
     /**
      * Whether a truncation record refers to an entry before the start of the log. This happens when a crash interrupted
      * a compaction that would have removed this segment too. The log then starts at the next segment.
      */
-    private boolean headless;
+    private boolean truncatedBeforeStart;
 
-    private @Nullable Damage damage;
+    private @Nullable Damage corruption;
 
     LogRecovery(Disk disk, String directory, SegmentHeader.Owner owner, long cacheBytes) {
         this.disk = disk;
@@ -74,8 +74,8 @@ final class LogRecovery {
     }
 
     /** Returns the offset after the last batch in the last segment. */
-    long end() {
-        return end;
+    long endOffset() {
+        return endOffset;
     }
 
     /** Returns whether the log ends with the marker of a clean shutdown. */
@@ -89,18 +89,18 @@ final class LogRecovery {
     }
 
     /** Returns the names of the segment files that are unusable because they follow the corruption. */
-    List<String> superseded() {
-        return superseded;
+    List<String> unusableFiles() {
+        return unusableFiles;
     }
 
     Recovered run() throws IOException {
-        boolean whole = false;
+        boolean succeeded = false;
         try {
             Recovered found = read();
-            whole = true;
+            succeeded = true;
             return found;
         } finally {
-            if (!whole) {
+            if (!succeeded) {
                 for (Segment segment : segments) {
                     segment.close();
                 }
@@ -113,23 +113,24 @@ final class LogRecovery {
                 .filter(name -> name.contains(Segment.SUFFIX))
                 .toList();
         for (String name : names) {
-            nextSequence = Math.max(nextSequence, Segment.sequence(name) + 1);
+            nextSequence = Math.max(nextSequence, Segment.parseSequence(name) + 1);
         }
         names = names.stream().filter(name -> name.endsWith(Segment.SUFFIX)).toList();
-        for (int i = 0; i < names.size() && damage == null; i++) {
+        for (int i = 0; i < names.size() && corruption == null; i++) {
             readSegment(i);
         }
-        if (damage == null && headless) {
-            damaged(names.size() - 1, end, true, "a truncation refers to an entry before the log's start");
+        if (corruption == null && truncatedBeforeStart) {
+            recordCorruption(
+                    names.size() - 1, endOffset, true, "a truncation refers to an entry before the log's start");
         }
         long committed = state.hardState().commitIndex();
-        if (damage == null && committed > state.last().index()) {
-            damage = missingEnd(committed);
+        if (corruption == null && committed > state.last().index()) {
+            corruption = describeMissingTail(committed);
         }
-        DamageNote noted = DamageNote.read(disk, directory);
-        if (noted != null) {
-            damage = damage == null ? noted.damage() : merge(noted.damage(), damage);
-            state.foundHardState(later(noted.hardState(), state.hardState()));
+        CorruptionMarker marker = CorruptionMarker.read(disk, directory);
+        if (marker != null) {
+            corruption = corruption == null ? marker.damage() : merge(marker.damage(), corruption);
+            state.restoreHardState(newerHardState(marker.hardState(), state.hardState()));
         }
         EntryId last = state.last();
         return new Recovered(
@@ -138,9 +139,9 @@ final class LogRecovery {
                 last,
                 state.terms(),
                 state.configurations(),
-                readTail(),
-                damage == null ? last.index() : Math.max(last.index(), damage.lastIndex()),
-                damage);
+                readRecentEntries(),
+                corruption == null ? last.index() : Math.max(last.index(), corruption.lastIndex()),
+                corruption);
     }
 
     private static Damage merge(Damage earlier, Damage now) {
@@ -154,16 +155,18 @@ final class LogRecovery {
                 now.what());
     }
 
-    private static HardState later(HardState one, HardState other) {
-        boolean isLater = one.term() != other.term()
-                ? one.term() > other.term()
-                : one.votedFor() != other.votedFor() ? one.votedFor() != 0 : one.commitIndex() > other.commitIndex();
-        return isLater ? one : other;
+    private static HardState newerHardState(HardState first, HardState second) {
+        boolean isLater = first.term() != second.term()
+                ? first.term() > second.term()
+                : first.votedFor() != second.votedFor()
+                        ? first.votedFor() != 0
+                        : first.commitIndex() > second.commitIndex();
+        return isLater ? first : second;
     }
 
-    private void readSegment(int number) throws IOException {
-        String name = names.get(number);
-        String path = path(number);
+    private void readSegment(int segmentNumber) throws IOException {
+        String name = names.get(segmentNumber);
+        String path = path(segmentNumber);
         DiskFile file = disk.open(path, false);
         SegmentHeader header = null;
         try {
@@ -178,34 +181,34 @@ final class LogRecovery {
             }
         }
         if (header == null) {
-            damaged(number, 0, false, "its header cannot be read");
+            recordCorruption(segmentNumber, 0, false, "its header cannot be read");
             return;
         }
-        if (number == 0) {
+        if (segmentNumber == 0) {
             lastBatch = header.firstBatch() - 1;
         }
-        if (number == 0 || (headless && header.firstBatch() == lastBatch + 1)) {
-            state.begin(header);
+        if (segmentNumber == 0 || (truncatedBeforeStart && header.firstBatch() == lastBatch + 1)) {
+            state.startAtSegment(header);
             segments.forEach(each -> each.truncateFrom(0));
-            headless = false;
+            truncatedBeforeStart = false;
         } else if (header.firstBatch() != lastBatch + 1 || !header.prev().equals(state.last())) {
             file.close();
-            damaged(
-                    number - 1,
-                    end,
+            recordCorruption(
+                    segmentNumber - 1,
+                    endOffset,
                     true,
                     "it cannot be read from there on, up to batch " + (header.firstBatch() - 1) + " and entry "
                             + header.prev());
             return;
         }
         // After a repair, this header can hold a newer hard state than all earlier batches.
-        state.foundHardState(header.hardState());
+        state.restoreHardState(header.hardState());
         Segment segment = new Segment(path, header, file);
         segments.add(segment);
         SegmentScanner scanner = new SegmentScanner(file, segment.salt());
-        readBatches(number, segment, scanner);
-        if (damage == null) {
-            checkEnd(number, segment, scanner);
+        readBatches(segmentNumber, segment, scanner);
+        if (corruption == null) {
+            checkSegmentEnd(segmentNumber, segment, scanner);
         }
     }
 
@@ -213,43 +216,44 @@ final class LogRecovery {
      * Reads a segment header. Returns null if it is corrupt, or if its sequence number does not match the file name.
      */
     static @Nullable SegmentHeader readHeader(DiskFile file, String name) throws IOException {
-        SegmentHeader header = SegmentHeader.decode(WholeReads.read(file, ByteBuffer.allocate(SegmentHeader.BYTES), 0));
-        return header != null && header.sequence() == Segment.sequence(name) ? header : null;
+        SegmentHeader header =
+                SegmentHeader.decode(DiskFiles.readFully(file, ByteBuffer.allocate(SegmentHeader.BYTES), 0));
+        return header != null && header.sequence() == Segment.parseSequence(name) ? header : null;
     }
 
-    private void readBatches(int number, Segment segment, SegmentScanner scanner) throws IOException {
-        end = scanner.position();
+    private void readBatches(int segmentNumber, Segment segment, SegmentScanner scanner) throws IOException {
+        endOffset = scanner.position();
         closed = false;
         for (Batch batch = scanner.next(); batch != null; batch = scanner.next()) {
             Write write = batch.write();
-            headless = write.reset() == null
-                    && (headless
+            truncatedBeforeStart = write.reset() == null
+                    && (truncatedBeforeStart
                             || (write.truncateFrom() != 0
                                     && write.truncateFrom()
                                             <= state.beforeFirst().index()));
-            if (headless) {
+            if (truncatedBeforeStart) {
                 write = new Write(null, 0, List.of(), write.hardState());
             }
-            String objection = batch.header().number() == lastBatch + 1
-                    ? state.objection(write)
+            String error = batch.header().number() == lastBatch + 1
+                    ? state.validate(write)
                     : "batch " + batch.header().number() + " follows batch " + lastBatch;
-            if (!objection.isEmpty()) {
-                damaged(number, end, true, objection);
+            if (!error.isEmpty()) {
+                recordCorruption(segmentNumber, endOffset, true, error);
                 return;
             }
-            if (batch.header().isClosing()) {
+            if (batch.header().isCloseMarker()) {
                 closed = true; // The close marker holds no data, so the next process run overwrites it.
                 return;
             }
             lastBatch++;
             state.apply(write);
-            place(write, segment, end + batch.header().entriesOffset(), scanner.position(), segments);
-            end = scanner.position();
+            updateIndexes(write, segment, endOffset + batch.header().entriesOffset(), scanner.position(), segments);
+            endOffset = scanner.position();
         }
     }
 
     /** Updates the segments' indexes with the reset, truncation and entries of a write. */
-    static void place(Write write, Segment segment, long offset, long batchEnd, List<Segment> all) {
+    static void updateIndexes(Write write, Segment segment, long offset, long batchEnd, List<Segment> all) {
         if (write.reset() != null || write.truncateFrom() != 0) {
             long from = write.reset() != null ? 0 : write.truncateFrom();
             for (int i = 0; i < all.size(); i++) {
@@ -257,13 +261,13 @@ final class LogRecovery {
             }
         }
         if (write.truncateFrom() != 0) {
-            segment.cuts(write.truncateFrom());
+            segment.recordTruncation(write.truncateFrom());
         }
         segment.add(write.entries(), Math.toIntExact(offset), Math.toIntExact(batchEnd));
     }
 
-    private void checkEnd(int number, Segment segment, SegmentScanner scanner) throws IOException {
-        if (number < names.size() - 1) {
+    private void checkSegmentEnd(int segmentNumber, Segment segment, SegmentScanner scanner) throws IOException {
+        if (segmentNumber < names.size() - 1) {
             if (SegmentFooter.read(segment.file, segment.salt()) == null) {
                 LOG.warn(
                         "log segment has a corrupt footer, which is harmless because all batches were read:"
@@ -271,13 +275,13 @@ final class LogRecovery {
                         segment.path);
             }
         } else if (scanner.size() < segment.header.fileBytes()) {
-            damaged(
-                    number,
+            recordCorruption(
+                    segmentNumber,
                     scanner.size(),
                     true,
                     "it was cut to " + scanner.size() + " of " + segment.header.fileBytes() + " bytes");
         } else if (!closed) {
-            checkTail(number, segment, scanner);
+            checkForTornWrite(segmentNumber, segment, scanner);
         }
     }
 
@@ -285,22 +289,22 @@ final class LogRecovery {
      * Distinguishes a torn write from corruption at the end of the log. If a later batch records that the unreadable
      * data was synced, that data may have been acknowledged, and dropping it could lose committed entries.
      */
-    private void checkTail(int number, Segment segment, SegmentScanner scanner) throws IOException {
-        Evidence evidence = new Evidence(lastBatch, state.last(), state.hardState());
-        boolean torn = scanner.header() != null;
-        evidence.search(scanner);
-        if (evidence.synced() > lastBatch) {
-            damaged(number, end, true, "it cannot be read from there on");
-        } else if (torn || evidence.batch() > lastBatch) {
+    private void checkForTornWrite(int segmentNumber, Segment segment, SegmentScanner scanner) throws IOException {
+        CorruptionScan scan = new CorruptionScan(lastBatch, state.last(), state.hardState());
+        boolean torn = scanner.peekHeader() != null;
+        scan.scanSegment(scanner);
+        if (scan.syncedBatch() > lastBatch) {
+            recordCorruption(segmentNumber, endOffset, true, "it cannot be read from there on");
+        } else if (torn || scan.lastBatch() > lastBatch) {
             LOG.info(
                     "truncated a torn write at the end of the log, which was never acknowledged: segment={} offset={}",
                     segment.path,
-                    end);
-        } else if (evidence.unreadableEnd()) {
+                    endOffset);
+        } else if (scan.hasUnreadableTail()) {
             LOG.info(
                     "truncated a torn write or stale data at the end of the log: segment={} offset={}",
                     segment.path,
-                    end);
+                    endOffset);
         }
     }
 
@@ -308,60 +312,60 @@ final class LogRecovery {
      * Describes a log that ends before its commit index, which is the only sign that the newest segment file is
      * missing.
      */
-    private Damage missingEnd(long committed) {
+    private Damage describeMissingTail(long committed) {
         String path = names.isEmpty() ? directory : path(names.size() - 1);
         long first = state.last().index() + 1;
         return new Damage(
                 path,
-                end,
+                endOffset,
                 first,
                 committed,
                 true,
                 true,
-                path + " ends at offset " + end + " with entry " + (first - 1) + ", but entries up to " + committed
-                        + " were committed: later data is missing");
+                path + " ends at offset " + endOffset + " with entry " + (first - 1) + ", but entries up to "
+                        + committed + " were committed: later data is missing");
     }
 
     /**
      * Records corruption at {@code offset} of a segment, and scans the rest of the log to determine which entries were
      * lost.
      */
-    private void damaged(int number, long offset, boolean keepsFile, String what) throws IOException {
-        Evidence evidence = new Evidence(lastBatch, state.last(), state.hardState());
-        for (int i = number; i < names.size(); i++) {
-            examine(evidence, i, i == number ? offset : 0);
+    private void recordCorruption(int segmentNumber, long offset, boolean keepsFile, String reason) throws IOException {
+        CorruptionScan scan = new CorruptionScan(lastBatch, state.last(), state.hardState());
+        for (int i = segmentNumber; i < names.size(); i++) {
+            scanAfterCorruption(scan, i, i == segmentNumber ? offset : 0);
         }
-        String path = path(number);
+        String path = path(segmentNumber);
         long first = state.last().index() + 1;
-        long lost = evidence.lastIndex();
+        long lost = scan.lastIndex();
         // Keep the newest readable term and vote. With older ones, the member could vote twice in one term.
-        state.foundHardState(later(evidence.hardState(), state.hardState()));
-        damage = new Damage(
+        state.restoreHardState(newerHardState(scan.hardState(), state.hardState()));
+        corruption = new Damage(
                 path,
                 offset,
                 first,
                 lost,
-                evidence.openEnded(),
-                evidence.hardStateInDoubt(),
-                path + " is corrupt at offset " + offset + ": " + what + "; entries from index " + first
+                scan.mayHaveLostLaterEntries(),
+                scan.mayHaveLostHardState(),
+                path + " is corrupt at offset " + offset + ": " + reason + "; entries from index " + first
                         + (lost >= first ? " to at least " + lost : "")
                         + " may have been acknowledged and cannot be read");
-        superseded.addAll(names.subList(keepsFile ? number + 1 : number, names.size()));
+        unusableFiles.addAll(names.subList(keepsFile ? segmentNumber + 1 : segmentNumber, names.size()));
     }
 
-    private void examine(Evidence evidence, int number, long from) throws IOException {
-        String name = names.get(number);
-        try (DiskFile file = disk.open(path(number), false)) {
+    private void scanAfterCorruption(CorruptionScan scan, int segmentNumber, long from) throws IOException {
+        String name = names.get(segmentNumber);
+        try (DiskFile file = disk.open(path(segmentNumber), false)) {
             SegmentHeader header = readHeader(file, name);
             if (header == null) {
-                evidence.unreadable();
+                scan.recordUnreadableFile();
             } else if (from == 0) {
-                evidence.follows(header);
+                scan.recordSegmentHeader(header);
             }
-            int salt = SegmentHeader.salt(Segment.sequence(name), owner);
-            evidence.search(new SegmentScanner(file, salt, Math.max(from, SegmentHeader.BYTES)));
+            int salt = SegmentHeader.salt(Segment.parseSequence(name), owner);
+            scan.scanSegment(new SegmentScanner(file, salt, Math.max(from, SegmentHeader.BYTES)));
             if (header != null && file.size() < header.fileBytes()) {
-                evidence.unreadable();
+                scan.recordUnreadableFile();
             }
         }
     }
@@ -370,7 +374,7 @@ final class LogRecovery {
      * Reads the newest entries that fit into the entry cache. The last entry is kept even if it is larger than the
      * cache.
      */
-    private List<Entry> readTail() throws IOException {
+    private List<Entry> readRecentEntries() throws IOException {
         int begin = segments.size();
         long bytes = 0;
         while (begin > 0 && bytes < cacheBytes) {
@@ -383,23 +387,23 @@ final class LogRecovery {
         long tailBytes = 0;
         for (Segment segment : segments.subList(begin, segments.size())) {
             SegmentIndex index = segment.index();
-            for (long next = index.first(); next <= index.last(); ) {
-                List<Entry> some = new ArrayList<>();
-                segment.read(next, Long.MAX_VALUE, READ_BYTES, some);
-                for (Entry entry : some) {
+            for (long next = index.firstIndex(); next <= index.lastIndex(); ) {
+                List<Entry> entries = new ArrayList<>();
+                segment.read(next, Long.MAX_VALUE, READ_BYTES, entries);
+                for (Entry entry : entries) {
                     tail.addLast(entry);
                     tailBytes += entry.encodedLength();
                     while (tailBytes > cacheBytes && tail.size() > 1) {
                         tailBytes -= tail.removeFirst().encodedLength();
                     }
                 }
-                next += some.size();
+                next += entries.size();
             }
         }
         return List.copyOf(tail);
     }
 
-    private String path(int number) {
-        return directory + "/" + names.get(number);
+    private String path(int segmentNumber) {
+        return directory + "/" + names.get(segmentNumber);
     }
 }

@@ -22,7 +22,7 @@ final class LogState {
     private final List<ConfigurationEntry> configurations = new ArrayList<>();
 
     /** Resets the state so that the log starts at the given segment. */
-    void begin(SegmentHeader header) {
+    void startAtSegment(SegmentHeader header) {
         terms.clear();
         configurations.clear();
         hardState = header.hardState();
@@ -34,7 +34,7 @@ final class LogState {
      * Returns the reason why the write is invalid for this log, or an empty string if it is valid. A gap in the indexes
      * or a decreasing term would break the Log Matching property (Raft paper, §5.3).
      */
-    String objection(Write write) {
+    String validate(Write write) {
         EntryId reset = write.reset();
         EntryId prev = reset == null ? last : reset;
         if (write.truncateFrom() != 0) {
@@ -108,7 +108,7 @@ final class LogState {
     }
 
     /** Sets a hard state that recovery found outside the replayed batches, for example after a corrupt region. */
-    void foundHardState(HardState found) {
+    void restoreHardState(HardState found) {
         hardState = found;
     }
 

@@ -9,10 +9,10 @@ import java.util.function.LongSupplier;
 
 /**
  * The file that identifies the owner of a data directory. Without it, a member that is started on the wrong directory
- * would adopt another member's votes and entries. The file is written on first use and by {@linkplain #recovered
+ * would adopt another member's votes and entries. The file is written on first use and by {@linkplain #withRecoveryStarted
  * disaster recovery}.
  *
- * <p>The body of the {@link ReplacedFile} is {@code version u32 | cluster id u64 | member id u64 | incarnation u64 |
+ * <p>The body of the {@link AtomicFile} is {@code version u32 | cluster id u64 | member id u64 | incarnation u64 |
  * first cluster id u64 | first incarnation u64 | unfinished u8}, big-endian.
  *
  * @param clusterId the cluster's ID
@@ -20,11 +20,11 @@ import java.util.function.LongSupplier;
  * @param incarnation a random number that changes when the directory is formatted or the cluster is recovered from a
  *     disaster
  * @param origin the IDs that the directory was formatted with, which its logs continue to use
- * @param unfinished whether a disaster recovery has yet to be applied to the Raft groups
+ * @param recoveryPending whether a disaster recovery has yet to be applied to the Raft groups
  * @param fresh whether the call that returned this record formatted the directory
  */
 public record MemberFile(
-        long clusterId, long memberId, long incarnation, Origin origin, boolean unfinished, boolean fresh) {
+        long clusterId, long memberId, long incarnation, Origin origin, boolean recoveryPending, boolean fresh) {
     private static final String NAME = "member";
     private static final int MAGIC = 0x464C4D42; // "FLMB" in ASCII
     private static final int VERSION = 2;
@@ -52,25 +52,27 @@ public record MemberFile(
         if (present.isEmpty()) {
             long incarnation = incarnations.getAsLong();
             Origin origin = new Origin(clusterId, incarnation);
-            MemberFile made = new MemberFile(clusterId, memberId, incarnation, origin, false, true);
-            made.write(disk);
-            return made;
+            MemberFile created = new MemberFile(clusterId, memberId, incarnation, origin, false, true);
+            created.write(disk);
+            return created;
         }
         MemberFile found = present.get();
         if (found.clusterId != clusterId || found.memberId != memberId) {
             throw new IOException("the data directory belongs to " + found + ", not to member "
                     + Long.toHexString(memberId) + " of cluster " + Long.toHexString(clusterId)
-                    + ": use another directory, or the settings that it was created with" + found.advice(clusterId));
+                    + ": use another directory, or the settings that it was created with"
+                    + found.mismatchAdvice(clusterId));
         }
         return found;
     }
 
-    private String advice(long wanted) {
+    private String mismatchAdvice(long expectedClusterId) {
         if (origin.clusterId != clusterId) {
             return ". It was recovered from a disaster: the cluster is " + Long.toHexString(clusterId) + " now";
         }
         return ". If cluster " + Long.toHexString(clusterId) + " was recovered from a disaster as cluster "
-                + Long.toHexString(wanted) + ", this member is no longer part of it: move the directory aside, and add"
+                + Long.toHexString(expectedClusterId)
+                + ", this member is no longer part of it: move the directory aside, and add"
                 + " the member again with an empty one";
     }
 
@@ -83,7 +85,7 @@ public record MemberFile(
         Optional<ByteBuffer> body;
         try {
             body = file(disk).read();
-        } catch (ReplacedFile.DamagedException e) {
+        } catch (AtomicFile.CorruptFileException e) {
             throw new IOException(
                     "the file '" + NAME + "' of the data directory is corrupt: restore it from a backup, or"
                             + " remove this member from the cluster and add it again with an empty directory",
@@ -111,28 +113,28 @@ public record MemberFile(
      * Returns a copy with the new cluster ID and incarnation of a disaster recovery that has yet to be applied to the
      * Raft groups.
      */
-    public MemberFile recovered(long newClusterId, long newIncarnation) {
+    public MemberFile withRecoveryStarted(long newClusterId, long newIncarnation) {
         return new MemberFile(newClusterId, memberId, newIncarnation, origin, true, false);
     }
 
     /** Returns a copy that marks the disaster recovery as applied to all Raft groups. */
-    public MemberFile finished() {
+    public MemberFile withRecoveryFinished() {
         return new MemberFile(clusterId, memberId, incarnation, origin, false, fresh);
     }
 
     /** Atomically replaces the member file. The change is durable when this method returns. */
     public void write(Disk disk) throws IOException {
-        write(disk, !fresh && isStrict(disk) ? STRICT_VERSION : VERSION);
+        write(disk, !fresh && hasStrictFormat(disk) ? STRICT_VERSION : VERSION);
     }
 
     /** Permanently upgrades the data directory to format 3. The change is durable when this method returns. */
-    public static void requireStrictReaders(Disk disk) throws IOException {
-        if (!isStrict(disk)) {
+    public static void upgradeToStrictFormat(Disk disk) throws IOException {
+        if (!hasStrictFormat(disk)) {
             read(disk).orElseThrow(() -> new NoSuchFileException(NAME)).write(disk, STRICT_VERSION);
         }
     }
 
-    private static boolean isStrict(Disk disk) throws IOException {
+    private static boolean hasStrictFormat(Disk disk) throws IOException {
         return file(disk)
                 .read()
                 .filter(body -> body.remaining() == BYTES && body.getInt() == STRICT_VERSION)
@@ -147,12 +149,12 @@ public record MemberFile(
                 .putLong(incarnation)
                 .putLong(origin.clusterId)
                 .putLong(origin.incarnation)
-                .put((byte) (unfinished ? 1 : 0));
+                .put((byte) (recoveryPending ? 1 : 0));
         file(disk).write(bytes.flip());
     }
 
-    private static ReplacedFile file(Disk disk) {
-        return new ReplacedFile(disk, "", NAME, MAGIC);
+    private static AtomicFile file(Disk disk) {
+        return new AtomicFile(disk, "", NAME, MAGIC);
     }
 
     @Override

@@ -23,8 +23,8 @@ final class Segment implements AutoCloseable {
 
     private volatile SegmentIndex index = SegmentIndex.EMPTY;
     private volatile long bytes;
-    private volatile long used = SegmentHeader.BYTES;
-    private volatile long lowestCut = Long.MAX_VALUE;
+    private volatile long usedBytes = SegmentHeader.BYTES;
+    private volatile long lowestTruncationIndex = Long.MAX_VALUE;
 
     Segment(String path, SegmentHeader header, DiskFile file) {
         this.path = path;
@@ -35,20 +35,20 @@ final class Segment implements AutoCloseable {
     }
 
     /** Returns a segment with the same index that is backed by a copy of the file. */
-    Segment movedTo(SegmentHeader newHeader, DiskFile newFile) {
+    Segment withFile(SegmentHeader newHeader, DiskFile newFile) {
         Segment moved = new Segment(path, newHeader, newFile);
         moved.index = index;
-        moved.used = used;
-        moved.lowestCut = lowestCut;
+        moved.usedBytes = usedBytes;
+        moved.lowestTruncationIndex = lowestTruncationIndex;
         return moved;
     }
 
-    static String name(long sequence) {
+    static String fileName(long sequence) {
         return HexFormat.of().toHexDigits(sequence) + SUFFIX;
     }
 
     /** Parses the sequence number from a segment's file name. Returns 0 for other names. */
-    static long sequence(String name) {
+    static long parseSequence(String name) {
         int end = name.indexOf(SUFFIX);
         try {
             return end < 0 ? 0 : Long.parseUnsignedLong(name.substring(0, end), 16);
@@ -65,7 +65,7 @@ final class Segment implements AutoCloseable {
         return index;
     }
 
-    EntryId prev() {
+    EntryId previousEntryId() {
         return header.prev();
     }
 
@@ -75,20 +75,20 @@ final class Segment implements AutoCloseable {
     }
 
     /** Returns the number of bytes that the header and the batches occupy. */
-    long used() {
-        return used;
+    long usedBytes() {
+        return usedBytes;
     }
 
     /** Returns the lowest index from which a batch in this segment has truncated the log. */
-    long lowestCut() {
-        return lowestCut;
+    long lowestTruncationIndex() {
+        return lowestTruncationIndex;
     }
 
     /**
      * Records that a batch in this segment truncates the log from the given index, which may be in an earlier segment.
      */
-    void cuts(long from) {
-        lowestCut = Math.min(lowestCut, from);
+    void recordTruncation(long from) {
+        lowestTruncationIndex = Math.min(lowestTruncationIndex, from);
     }
 
     /**
@@ -96,8 +96,8 @@ final class Segment implements AutoCloseable {
      * {@code batchEnd}.
      */
     void add(List<Entry> entries, int offset, int batchEnd) {
-        index = index.with(entries, offset, batchEnd);
-        used = batchEnd;
+        index = index.withEntries(entries, offset, batchEnd);
+        usedBytes = batchEnd;
         bytes = Math.max(bytes, batchEnd);
     }
 
@@ -109,138 +109,138 @@ final class Segment implements AutoCloseable {
     /** Writes the footer at the end of the file, after the last batch. */
     void seal(long lastBatch, EntryId last, long end) throws IOException {
         SegmentFooter footer = new SegmentFooter(lastBatch, last, end, index);
-        long at = Math.max(bytes - footer.bytes(), end);
-        file.write(footer.encode(salt), at);
-        bytes = at + footer.bytes();
+        long position = Math.max(bytes - footer.bytes(), end);
+        file.write(footer.encode(salt), position);
+        bytes = position + footer.bytes();
     }
 
     /** Adds the entries in {@code [from, to)} to {@code target}, stopping after about {@code maxBytes}. */
     void read(long from, long to, int maxBytes, List<Entry> target) throws IOException {
-        SegmentIndex known = index;
-        long end = Math.min(to, known.last() + 1);
-        if (known.isEmpty() || from < known.first() || from >= end) {
+        SegmentIndex sparseIndex = index;
+        long end = Math.min(to, sparseIndex.lastIndex() + 1);
+        if (sparseIndex.isEmpty() || from < sparseIndex.firstIndex() || from >= end) {
             return;
         }
-        new Walk(known, from, end, maxBytes).into(target);
+        new EntryCursor(sparseIndex, from, end, maxBytes).readInto(target);
     }
 
     /**
      * Reads entries sequentially from the nearest position in the sparse index, with a single disk read where possible.
      */
-    private final class Walk {
-        private final SegmentIndex known;
+    private final class EntryCursor {
+        private final SegmentIndex sparseIndex;
         private final long end;
         private final int maxBytes;
-        private long wanted;
+        private long nextRequested;
         private int mark;
-        private long at;
+        private long position;
         private long batchEnd;
         private long next;
         private ByteBuffer block = ByteBuffer.allocate(0);
-        private long blockAt;
+        private long blockOffset;
 
-        Walk(SegmentIndex known, long from, long end, int maxBytes) {
-            this.known = known;
-            this.wanted = from;
+        EntryCursor(SegmentIndex sparseIndex, long from, long end, int maxBytes) {
+            this.sparseIndex = sparseIndex;
+            this.nextRequested = from;
             this.end = end;
             this.maxBytes = maxBytes;
-            moveTo(known.markAtOrBefore(from));
+            seekToMark(sparseIndex.findMarkAtOrBefore(from));
         }
 
-        private void moveTo(int newMark) {
+        private void seekToMark(int newMark) {
             mark = newMark;
-            at = known.offsetAt(newMark);
-            batchEnd = known.batchEndAt(newMark);
-            next = known.indexAt(newMark);
+            position = sparseIndex.offsetAt(newMark);
+            batchEnd = sparseIndex.batchEndAt(newMark);
+            next = sparseIndex.indexAt(newMark);
         }
 
-        void into(List<Entry> target) throws IOException {
-            int taken = 0;
-            while (wanted < end && (taken == 0 || taken < maxBytes)) {
-                if (mark + 1 < known.marks() && known.indexAt(mark + 1) == next) {
-                    moveTo(mark + 1);
+        void readInto(List<Entry> target) throws IOException {
+            int bytesRead = 0;
+            while (nextRequested < end && (bytesRead == 0 || bytesRead < maxBytes)) {
+                if (mark + 1 < sparseIndex.markCount() && sparseIndex.indexAt(mark + 1) == next) {
+                    seekToMark(mark + 1);
                 }
-                if (at == batchEnd) {
-                    enterBatch();
+                if (position == batchEnd) {
+                    readBatchHeader();
                     continue;
                 }
-                if (!isInBlock(Entry.HEADER_BYTES) || !isInBlock(entryLength())) {
-                    if (taken > 0) {
+                if (!isBuffered(Entry.HEADER_BYTES) || !isBuffered(entryLength())) {
+                    if (bytesRead > 0) {
                         return; // Return the entries read so far instead of issuing another disk read.
                     }
-                    load(Math.max(Entry.HEADER_BYTES, isInBlock(Entry.HEADER_BYTES) ? entryLength() : 0));
-                    load(entryLength());
+                    fillBuffer(Math.max(Entry.HEADER_BYTES, isBuffered(Entry.HEADER_BYTES) ? entryLength() : 0));
+                    fillBuffer(entryLength());
                 }
                 int length = entryLength();
-                if (next == wanted) {
-                    target.add(entry(length));
-                    taken += length;
-                    wanted++;
+                if (next == nextRequested) {
+                    target.add(decodeEntry(length));
+                    bytesRead += length;
+                    nextRequested++;
                 }
-                at += length;
+                position += length;
                 next++;
             }
         }
 
-        private void enterBatch() throws IOException {
-            load(Batch.HEADER_BYTES);
-            Batch.Header batch = Batch.header(block, (int) (at - blockAt), salt, at);
+        private void readBatchHeader() throws IOException {
+            fillBuffer(Batch.HEADER_BYTES);
+            Batch.Header batch = Batch.decodeHeader(block, (int) (position - blockOffset), salt, position);
             if (batch == null) {
-                throw damaged(null);
+                throw corruptionError(null);
             }
-            batchEnd = at + batch.bytes();
-            at += batch.entriesOffset();
+            batchEnd = position + batch.bytes();
+            position += batch.entriesOffset();
         }
 
         private int entryLength() throws IOException {
-            long length = Entry.HEADER_BYTES + (long) block.getInt((int) (at - blockAt));
-            if (length < Entry.HEADER_BYTES || length > batchEnd - at) {
-                throw damaged(null);
+            long length = Entry.HEADER_BYTES + (long) block.getInt((int) (position - blockOffset));
+            if (length < Entry.HEADER_BYTES || length > batchEnd - position) {
+                throw corruptionError(null);
             }
             return (int) length;
         }
 
-        private Entry entry(int length) throws IOException {
+        private Entry decodeEntry(int length) throws IOException {
             Entry entry;
             try {
-                entry = Entry.decode(block.array(), (int) (at - blockAt), length);
+                entry = Entry.decode(block.array(), (int) (position - blockOffset), length);
             } catch (IllegalArgumentException e) {
-                throw damaged(e);
+                throw corruptionError(e);
             }
             if (entry.index() != next || !entry.isIntact()) {
-                throw damaged(null);
+                throw corruptionError(null);
             }
             return entry;
         }
 
-        private boolean isInBlock(long length) {
-            return at >= blockAt && at + length <= blockAt + block.limit();
+        private boolean isBuffered(long length) {
+            return position >= blockOffset && position + length <= blockOffset + block.limit();
         }
 
         /**
          * Buffers at least {@code length} bytes from the current offset, and reads ahead as far as the request probably
          * needs.
          */
-        private void load(long length) throws IOException {
-            if (isInBlock(length)) {
+        private void fillBuffer(long length) throws IOException {
+            if (isBuffered(length)) {
                 return;
             }
-            long probable = Math.min((long) maxBytes + SegmentIndex.MARK_EVERY_BYTES, endOfInterest() - at);
-            block = WholeReads.read(file, ByteBuffer.allocate((int) Math.max(length, probable)), at);
-            blockAt = at;
+            long probable = Math.min((long) maxBytes + SegmentIndex.MARK_EVERY_BYTES, readAheadLimit() - position);
+            block = DiskFiles.readFully(file, ByteBuffer.allocate((int) Math.max(length, probable)), position);
+            blockOffset = position;
             if (block.limit() < length) {
-                throw damaged(null);
+                throw corruptionError(null);
             }
         }
 
         /** Returns an upper bound for the file offset at which the requested entries end. */
-        private long endOfInterest() {
-            int beyond = known.markAtOrBefore(end - 1) + 1;
-            return beyond < known.marks() ? known.offsetAt(beyond) : bytes;
+        private long readAheadLimit() {
+            int beyond = sparseIndex.findMarkAtOrBefore(end - 1) + 1;
+            return beyond < sparseIndex.markCount() ? sparseIndex.offsetAt(beyond) : bytes;
         }
 
-        private IOException damaged(@org.jspecify.annotations.Nullable Throwable cause) {
-            return new IOException("entry " + next + " in " + path + " at offset " + at + " is corrupt", cause);
+        private IOException corruptionError(@org.jspecify.annotations.Nullable Throwable cause) {
+            return new IOException("entry " + next + " in " + path + " at offset " + position + " is corrupt", cause);
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentFiles implements AutoCloseable {
     private static final String SPARE = "spare";
-    private static final String DRAFT_SUFFIX = ".new";
+    private static final String TEMP_SUFFIX = ".new";
     private static final int CHUNK_BYTES = 1 << 20;
     /**
      * Zeros for preallocation. The buffer is direct to avoid a copy for each write, and small enough to stay in the CPU
@@ -47,15 +47,15 @@ final class SegmentFiles implements AutoCloseable {
      * Creates a segment in the preallocated spare file, if that is ready and large enough. Otherwise uses a small new
      * file, so that the writer does not wait for space that it may never need.
      *
-     * @param leastBytes the minimum size of the file
+     * @param minBytes the minimum size of the file
      */
-    Segment create(SegmentHeader header, long leastBytes) throws IOException {
+    Segment create(SegmentHeader header, long minBytes) throws IOException {
         Spare ready = spare.get();
-        if (ready == null || ready.file == null || ready.bytes < leastBytes || !spare.compareAndSet(ready, BUSY)) {
-            return createNew(header, Math.max(leastBytes, smallBytes()));
+        if (ready == null || ready.file == null || ready.bytes < minBytes || !spare.compareAndSet(ready, BUSY)) {
+            return createNew(header, Math.max(minBytes, smallSegmentBytes()));
         }
         try {
-            return publish(SPARE, ready.file, header.withFileBytes(ready.bytes));
+            return publishSegment(SPARE, ready.file, header.withFileBytes(ready.bytes));
         } catch (IOException | RuntimeException e) {
             ready.file.close();
             throw e;
@@ -65,11 +65,11 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     private Segment createNew(SegmentHeader header, long bytes) throws IOException {
-        String draft = Segment.name(header.sequence()) + DRAFT_SUFFIX;
-        DiskFile file = openAnew(draft);
+        String tempName = Segment.fileName(header.sequence()) + TEMP_SUFFIX;
+        DiskFile file = recreateFile(tempName);
         try {
-            fill(file, 0, bytes);
-            return publish(draft, file, header.withFileBytes(bytes));
+            writeZeros(file, 0, bytes);
+            return publishSegment(tempName, file, header.withFileBytes(bytes));
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
@@ -82,60 +82,61 @@ final class SegmentFiles implements AutoCloseable {
      * member could acknowledge entries that a power loss would erase.
      */
     Segment copy(Segment segment, long end) throws IOException {
-        String draft = Segment.name(segment.header.sequence()) + DRAFT_SUFFIX;
-        DiskFile file = openAnew(draft);
+        String tempName = Segment.fileName(segment.header.sequence()) + TEMP_SUFFIX;
+        DiskFile file = recreateFile(tempName);
         try {
-            return copyTo(draft, file, segment, end);
+            return copyTo(tempName, file, segment, end);
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
         }
     }
 
-    private Segment copyTo(String draft, DiskFile file, Segment segment, long end) throws IOException {
+    private Segment copyTo(String tempName, DiskFile file, Segment segment, long end) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end));
         for (long at = SegmentHeader.BYTES; at < end; at += chunk.limit()) {
             chunk.clear().limit((int) Math.min(chunk.capacity(), end - at));
-            if (WholeReads.read(segment.file, chunk, at).limit() < Math.min(chunk.capacity(), end - at)) {
+            if (DiskFiles.readFully(segment.file, chunk, at).limit() < Math.min(chunk.capacity(), end - at)) {
                 throw new IOException(segment.path + " became shorter while it was copied");
             }
             file.write(chunk.duplicate(), at);
         }
-        long bytes = Math.max(Math.min(segmentBytes, end + smallBytes()), end);
-        fill(file, end, bytes);
-        return publish(draft, file, segment.header.withFileBytes(bytes), segment);
+        long bytes = Math.max(Math.min(segmentBytes, end + smallSegmentBytes()), end);
+        writeZeros(file, end, bytes);
+        return publishSegment(tempName, file, segment.header.withFileBytes(bytes), segment);
     }
 
-    private long smallBytes() {
+    private long smallSegmentBytes() {
         return Math.min(segmentBytes, Math.max(segmentBytes / 64, SMALLEST_BYTES));
     }
 
-    private Segment publish(String from, DiskFile file, SegmentHeader header) throws IOException {
-        Segment segment = new Segment(path(Segment.name(header.sequence())), header, file);
-        name(from, file, header);
+    private Segment publishSegment(String from, DiskFile file, SegmentHeader header) throws IOException {
+        Segment segment = new Segment(path(Segment.fileName(header.sequence())), header, file);
+        writeHeaderAndRename(from, file, header);
         return segment;
     }
 
-    private Segment publish(String from, DiskFile file, SegmentHeader header, Segment before) throws IOException {
-        name(from, file, header);
+    private Segment publishSegment(String from, DiskFile file, SegmentHeader header, Segment before)
+            throws IOException {
+        writeHeaderAndRename(from, file, header);
         before.close();
-        return before.movedTo(header, file);
+        return before.withFile(header, file);
     }
 
-    private void name(String from, DiskFile file, SegmentHeader header) throws IOException {
+    private void writeHeaderAndRename(String from, DiskFile file, SegmentHeader header) throws IOException {
         file.write(header.encode(), 0);
         file.sync();
         // The rename needs a directory sync, or a power loss could drop the segment and its acknowledged entries.
-        disk.rename(path(from), path(Segment.name(header.sequence())));
+        disk.rename(path(from), path(Segment.fileName(header.sequence())));
         disk.syncDirectory(directory);
     }
 
-    private DiskFile openAnew(String name) throws IOException {
+    private DiskFile recreateFile(String name) throws IOException {
         disk.delete(path(name));
         return disk.open(path(name), true);
     }
 
-    private static void fill(DiskFile file, long from, long to) throws IOException {
+    private static void writeZeros(DiskFile file, long from, long to) throws IOException {
         long unsynced = 0;
         for (long at = from; at < to; at += ZEROS.capacity()) {
             ByteBuffer zeros = ZEROS.duplicate().limit((int) Math.min(ZEROS.capacity(), to - at));
@@ -149,20 +150,20 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /** Returns whether the spare file is ready or a thread has claimed it. */
-    boolean hasSpare() {
+    boolean hasSpareFile() {
         return spare.get() != null;
     }
 
     /** Preallocates the spare file, unless it is ready or another thread has claimed it. */
-    void prepareSpare() throws IOException {
+    void preallocateSpareFile() throws IOException {
         if (!spare.compareAndSet(null, BUSY)) {
             return;
         }
-        Spare made = null;
+        Spare prepared = null;
         try {
-            made = new Spare(fillAnew(SPARE, segmentBytes), segmentBytes);
+            prepared = new Spare(preallocateFile(SPARE, segmentBytes), segmentBytes);
         } finally {
-            spare.set(made);
+            spare.set(prepared);
         }
     }
 
@@ -170,10 +171,10 @@ final class SegmentFiles implements AutoCloseable {
      * Creates a zero-filled file. Deletes it on failure, so that it does not use up the last space of a nearly full
      * disk.
      */
-    private DiskFile fillAnew(String name, long bytes) throws IOException {
-        DiskFile file = openAnew(name);
+    private DiskFile preallocateFile(String name, long bytes) throws IOException {
+        DiskFile file = recreateFile(name);
         try {
-            fill(file, 0, bytes);
+            writeZeros(file, 0, bytes);
             file.sync();
             return file;
         } catch (IOException | RuntimeException e) {
@@ -187,7 +188,7 @@ final class SegmentFiles implements AutoCloseable {
      * Recycles a segment's file as the spare file if one is needed, and otherwise deletes it. The removal is durable
      * when this method returns. A failed call can be retried.
      */
-    void retire(Segment segment) throws IOException {
+    void recycleOrDelete(Segment segment) throws IOException {
         segment.close();
         if (segment.bytes() < segmentBytes
                 || !disk.exists(segment.path) // A failed attempt may have renamed the file already.
@@ -196,29 +197,29 @@ final class SegmentFiles implements AutoCloseable {
             disk.syncDirectory(directory);
             return;
         }
-        Spare made = null;
+        Spare prepared = null;
         try {
             disk.rename(segment.path, path(SPARE));
             // Make the rename durable before reusing the file. Otherwise a crash could bring back the old segment name
             // with new contents, which would look like corruption.
             disk.syncDirectory(directory);
-            made = new Spare(disk.open(path(SPARE), false), segment.bytes());
+            prepared = new Spare(disk.open(path(SPARE), false), segment.bytes());
         } finally {
-            spare.set(made);
+            spare.set(prepared);
         }
     }
 
     /**
      * Deletes the temporary and spare files of an earlier process run.
      *
-     * @param isWhole whether the log is intact, in which case files that a repair set aside are deleted too
+     * @param isIntact whether the log is intact, in which case files that a repair set aside are deleted too
      */
-    void deleteLeftovers(boolean isWhole) throws IOException {
+    void deleteLeftoverFiles(boolean isIntact) throws IOException {
         boolean found = false;
         for (String name : disk.list(directory)) {
             if (name.equals(SPARE)
-                    || name.endsWith(DRAFT_SUFFIX)
-                    || (isWhole && name.endsWith(DamageNote.KEPT_SUFFIX))) {
+                    || name.endsWith(TEMP_SUFFIX)
+                    || (isIntact && name.endsWith(CorruptionMarker.QUARANTINE_SUFFIX))) {
                 disk.delete(path(name));
                 found = true;
             }

@@ -22,22 +22,22 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
     private static final int MARK_BYTES = 16;
 
     int bytes() {
-        return index.marks() * MARK_BYTES + TRAILER_BYTES;
+        return index.markCount() * MARK_BYTES + TRAILER_BYTES;
     }
 
     ByteBuffer encode(int salt) {
         ByteBuffer bytes = ByteBuffer.allocate(bytes());
-        for (int i = 0; i < index.marks(); i++) {
+        for (int i = 0; i < index.markCount(); i++) {
             bytes.putLong(index.indexAt(i)).putInt(index.offsetAt(i)).putInt(index.batchEndAt(i));
         }
         bytes.putLong(MAGIC)
                 .putLong(lastBatch)
                 .putLong(last.term())
                 .putLong(last.index())
-                .putLong(index.first())
-                .putLong(index.last())
+                .putLong(index.firstIndex())
+                .putLong(index.lastIndex())
                 .putLong(end)
-                .putInt(index.marks());
+                .putInt(index.markCount());
         return bytes.putInt(crc(bytes) ^ salt).flip();
     }
 
@@ -47,13 +47,13 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
         if (size < SegmentHeader.BYTES + TRAILER_BYTES) {
             return null;
         }
-        ByteBuffer trailer = WholeReads.read(file, ByteBuffer.allocate(TRAILER_BYTES), size - TRAILER_BYTES);
+        ByteBuffer trailer = DiskFiles.readFully(file, ByteBuffer.allocate(TRAILER_BYTES), size - TRAILER_BYTES);
         long marks = trailer.remaining() < TRAILER_BYTES ? -1 : trailer.getInt(TRAILER_BYTES - 8);
         long bytes = marks * MARK_BYTES + TRAILER_BYTES;
         if (marks < 0 || trailer.getLong(0) != MAGIC || bytes > size - SegmentHeader.BYTES) {
             return null;
         }
-        ByteBuffer whole = WholeReads.read(file, ByteBuffer.allocate((int) bytes), size - bytes);
+        ByteBuffer whole = DiskFiles.readFully(file, ByteBuffer.allocate((int) bytes), size - bytes);
         int crcAt = (int) bytes - 4;
         if (whole.remaining() < bytes
                 || whole.getInt(crcAt) != (crc(whole.duplicate().position(crcAt)) ^ salt)) {

@@ -89,13 +89,13 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
             return null;
         }
         int version = bytes.getInt(8);
-        boolean whole = bytes.getInt(CRC) == crc(bytes);
+        boolean intact = bytes.getInt(CRC) == crc(bytes);
         // Format 1 had a shorter header, so its checksum cannot be verified here.
-        if (version == FIRST_VERSION || (whole && version != VERSION)) {
+        if (version == FIRST_VERSION || (intact && version != VERSION)) {
             throw new IOException("a log segment has format " + version + ", this version reads format " + VERSION
                     + ": start the version that wrote it (another release of Fairlead)");
         }
-        if (!whole) {
+        if (!intact) {
             return null;
         }
         bytes.position(IDENTITY);

@@ -23,38 +23,44 @@ final class SegmentIndex {
     private final long[] indexes;
     private final int[] offsets;
     private final int[] batchEnds;
-    private final int marks;
-    private final long first;
-    private final long last;
+    private final int markCount;
+    private final long firstIndex;
+    private final long lastIndex;
     /** Whether the next entry's offset must be indexed, because the index is empty or was just truncated. */
-    private final boolean broken;
+    private final boolean needsMark;
 
     private SegmentIndex(
-            long[] indexes, int[] offsets, int[] batchEnds, int marks, long first, long last, boolean broken) {
+            long[] indexes,
+            int[] offsets,
+            int[] batchEnds,
+            int markCount,
+            long firstIndex,
+            long lastIndex,
+            boolean needsMark) {
         this.indexes = indexes;
         this.offsets = offsets;
         this.batchEnds = batchEnds;
-        this.marks = marks;
-        this.first = first;
-        this.last = last;
-        this.broken = broken;
+        this.markCount = markCount;
+        this.firstIndex = firstIndex;
+        this.lastIndex = lastIndex;
+        this.needsMark = needsMark;
     }
 
     /**
      * Returns an index that also covers a batch whose first entry starts at {@code offset}. Only one thread may call
      * this method.
      */
-    SegmentIndex with(List<Entry> entries, int offset, int batchEnd) {
+    SegmentIndex withEntries(List<Entry> entries, int offset, int batchEnd) {
         if (entries.isEmpty()) {
             return this;
         }
         long[] newIndexes = indexes;
         int[] newOffsets = offsets;
         int[] newEnds = batchEnds;
-        int count = marks;
+        int count = markCount;
         int at = offset;
-        boolean mark = broken;
-        if (broken) { // Copy the arrays, because older indexes may still read the slots that would be overwritten.
+        boolean mark = needsMark;
+        if (needsMark) { // Copy the arrays, because older indexes may still read the slots that would be overwritten.
             newIndexes = Arrays.copyOf(newIndexes, Math.max(4, count * 2));
             newOffsets = Arrays.copyOf(newOffsets, newIndexes.length);
             newEnds = Arrays.copyOf(newEnds, newIndexes.length);
@@ -75,7 +81,7 @@ final class SegmentIndex {
             }
             at += entry.encodedLength();
         }
-        long begin = isEmpty() ? entries.get(0).index() : first;
+        long begin = isEmpty() ? entries.get(0).index() : firstIndex;
         return new SegmentIndex(
                 newIndexes,
                 newOffsets,
@@ -88,40 +94,40 @@ final class SegmentIndex {
 
     /** Returns a copy without the entries at or after {@code index}. */
     SegmentIndex truncatedFrom(long index) {
-        if (index > last || isEmpty()) {
+        if (index > lastIndex || isEmpty()) {
             return this;
         }
-        if (index <= first) {
+        if (index <= firstIndex) {
             return EMPTY;
         }
-        int count = marks;
+        int count = markCount;
         while (indexes[count - 1] >= index) {
             count--;
         }
-        return new SegmentIndex(indexes, offsets, batchEnds, count, first, index - 1, true);
+        return new SegmentIndex(indexes, offsets, batchEnds, count, firstIndex, index - 1, true);
     }
 
     boolean isEmpty() {
-        return last < first;
+        return lastIndex < firstIndex;
     }
 
     /** Returns the log index of the first entry. */
-    long first() {
-        return first;
+    long firstIndex() {
+        return firstIndex;
     }
 
     /** Returns the log index of the last entry, which is less than the first index if the segment is empty. */
-    long last() {
-        return last;
+    long lastIndex() {
+        return lastIndex;
     }
 
-    int marks() {
-        return marks;
+    int markCount() {
+        return markCount;
     }
 
     /** Returns the last mark (sparse index slot) at or before the given entry, which must be in this segment. */
-    int markAtOrBefore(long index) {
-        int found = Arrays.binarySearch(indexes, 0, marks, index);
+    int findMarkAtOrBefore(long index) {
+        int found = Arrays.binarySearch(indexes, 0, markCount, index);
         return found >= 0 ? found : -found - 2;
     }
 

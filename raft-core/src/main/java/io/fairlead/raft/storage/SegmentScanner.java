@@ -17,7 +17,7 @@ final class SegmentScanner {
     private final long size;
     private final int salt;
     private ByteBuffer window = ByteBuffer.allocate(0);
-    private long windowAt;
+    private long windowStart;
     private long position;
 
     /** Creates a scanner that starts after the segment header. */
@@ -46,8 +46,8 @@ final class SegmentScanner {
      * are valid until the next call.
      */
     @Nullable Batch next() throws IOException {
-        Batch.Header header = header();
-        Batch batch = header == null ? null : batch(header);
+        Batch.Header header = peekHeader();
+        Batch batch = header == null ? null : readBatch(header);
         if (batch != null) {
             position += batch.header().bytes();
         }
@@ -55,17 +55,17 @@ final class SegmentScanner {
     }
 
     /** Returns the batch header at {@link #position} without advancing, or null if there is no valid header. */
-    Batch.@Nullable Header header() throws IOException {
-        if (!load(Batch.HEADER_BYTES)) {
+    Batch.@Nullable Header peekHeader() throws IOException {
+        if (!fillBuffer(Batch.HEADER_BYTES)) {
             return null;
         }
-        Batch.Header header = Batch.header(window, at(), salt, position);
+        Batch.Header header = Batch.decodeHeader(window, offsetInWindow(), salt, position);
         return header != null && header.bodyBytes() >= 0 && header.bytes() <= size - position ? header : null;
     }
 
-    private @Nullable Batch batch(Batch.Header header) throws IOException {
+    private @Nullable Batch readBatch(Batch.Header header) throws IOException {
         try {
-            return load(header.bytes()) ? Batch.decode(header, window, at()) : null;
+            return fillBuffer(header.bytes()) ? Batch.decode(header, window, offsetInWindow()) : null;
         } catch (IllegalArgumentException e) {
             return null; // The checksum matches, but the batch is malformed.
         }
@@ -79,17 +79,17 @@ final class SegmentScanner {
     /** Advances by at least one byte to the next valid batch header. Returns false if there is none. */
     boolean seekHeader() throws IOException {
         position++;
-        while (load(Batch.HEADER_BYTES)) {
-            int at = at();
+        while (fillBuffer(Batch.HEADER_BYTES)) {
+            int at = offsetInWindow();
             int end = window.limit() - Batch.HEADER_BYTES;
             while (at <= end && window.getInt(at) != Batch.MAGIC) {
                 boolean zeros = at + Long.BYTES <= window.limit() && window.getLong(at) == 0;
                 // Skip zeros quickly: they fill most unused space, and no header starts with a zero.
                 at += zeros ? Long.BYTES : 1;
             }
-            position = windowAt + at;
+            position = windowStart + at;
             if (at <= end) {
-                if (header() != null) {
+                if (peekHeader() != null) {
                     return true;
                 }
                 position++;
@@ -99,43 +99,43 @@ final class SegmentScanner {
     }
 
     /** Returns whether the file has a non-zero byte at or after {@code from}. */
-    boolean hasContentFrom(long from) throws IOException {
+    boolean hasNonZeroBytesFrom(long from) throws IOException {
         long before = position;
         position = from;
         boolean found = false;
         while (position < size && !found) {
-            load((int) Math.min(WINDOW_BYTES, size - position));
-            int at = at();
+            fillBuffer((int) Math.min(WINDOW_BYTES, size - position));
+            int at = offsetInWindow();
             while (at + Long.BYTES <= window.limit() && window.getLong(at) == 0) {
                 at += Long.BYTES;
             }
             for (; at < window.limit() && !found; at++) {
                 found = window.get(at) != 0;
             }
-            position = windowAt + window.limit();
+            position = windowStart + window.limit();
         }
         position = before;
         return found;
     }
 
-    private int at() {
-        return (int) (position - windowAt);
+    private int offsetInWindow() {
+        return (int) (position - windowStart);
     }
 
     /** Loads {@code length} bytes at the current position into the buffer. Returns false if the file is too short. */
-    private boolean load(int length) throws IOException {
+    private boolean fillBuffer(int length) throws IOException {
         if (length > size - position) {
             return false;
         }
-        if (position >= windowAt && position + length <= windowAt + window.limit()) {
+        if (position >= windowStart && position + length <= windowStart + window.limit()) {
             return true;
         }
-        int wanted = (int) Math.min(Math.max(length, WINDOW_BYTES), size - position);
-        if (window.capacity() < wanted || window.capacity() > WINDOW_BYTES) {
-            window = ByteBuffer.allocate(wanted);
+        int readBytes = (int) Math.min(Math.max(length, WINDOW_BYTES), size - position);
+        if (window.capacity() < readBytes || window.capacity() > WINDOW_BYTES) {
+            window = ByteBuffer.allocate(readBytes);
         }
-        WholeReads.read(file, window.clear().limit(wanted), position);
-        windowAt = position;
+        DiskFiles.readFully(file, window.clear().limit(readBytes), position);
+        windowStart = position;
         return window.limit() >= length;
     }
 }

@@ -31,7 +31,7 @@ public final class SegmentedLog implements LogStore {
     private static final int INITIAL_BUFFER_BYTES = 16 * 1024;
     private static final int BLOCK_BYTES = 4096;
     private static final byte[] ZEROS = new byte[BLOCK_BYTES];
-    private static final int LARGEST_KEPT_BUFFER_BYTES = 8 << 20;
+    private static final int MAX_RETAINED_BUFFER_BYTES = 8 << 20;
 
     private final Disk disk;
     private final String directory;
@@ -39,13 +39,13 @@ public final class SegmentedLog implements LogStore {
     private final SegmentFiles files;
     private final LogState state;
     private final Recovered recovered;
-    private final List<String> superseded;
+    private final List<String> unusableFiles;
 
     /** An immutable list of the segments, oldest first. */
     private final AtomicReference<List<Segment>> segments;
 
     /** Compacted segments whose files have yet to be recycled or deleted. */
-    private final Queue<Segment> retiring = new ArrayDeque<>();
+    private final Queue<Segment> pendingRemoval = new ArrayDeque<>();
 
     private final AtomicReference<EntryId> beforeFirst;
     private volatile long syncedIndex;
@@ -73,8 +73,8 @@ public final class SegmentedLog implements LogStore {
         boolean usable = false;
         try {
             if (recovered.damage() == null) {
-                log.files.deleteLeftovers(true);
-                log.begin();
+                log.files.deleteLeftoverFiles(true);
+                log.openForWriting();
             }
             usable = true;
             return log;
@@ -98,10 +98,10 @@ public final class SegmentedLog implements LogStore {
         this.files = new SegmentFiles(disk, directory, settings.segmentBytes());
         this.state = recovery.state();
         this.recovered = recovered;
-        this.superseded = recovery.superseded();
+        this.unusableFiles = recovery.unusableFiles();
         this.segments = new AtomicReference<>(List.copyOf(recovery.segments()));
         this.beforeFirst = new AtomicReference<>(recovered.beforeFirst());
-        this.position = recovery.end();
+        this.position = recovery.endOffset();
         this.lastBatch = recovery.lastBatch();
         this.nextSequence = recovery.nextSequence();
         this.failed = true; // Reject writes until the recovered entries are durable.
@@ -111,7 +111,7 @@ public final class SegmentedLog implements LogStore {
      * Makes the recovered entries durable and enables writes. Otherwise the member could acknowledge entries that exist
      * only in the page cache.
      */
-    private void begin() throws IOException {
+    private void openForWriting() throws IOException {
         List<Segment> found = segments();
         if (found.isEmpty()) {
             beginSegment(0);
@@ -122,7 +122,7 @@ public final class SegmentedLog implements LogStore {
             segments.set(List.copyOf(all));
             current = newest;
         }
-        synced();
+        markSynced();
         failed = false;
     }
 
@@ -133,33 +133,33 @@ public final class SegmentedLog implements LogStore {
                     "the log in " + directory + " is not corrupt, or is already being" + " repaired");
         }
         // Write the marker first. Otherwise a crash during the repair would leave a shortened log that looks intact.
-        new DamageNote(recovered.damage(), state.hardState()).write(disk, directory);
-        files.deleteLeftovers(false);
-        for (String name : superseded) {
-            disk.rename(directory + "/" + name, directory + "/" + name + DamageNote.KEPT_SUFFIX);
+        new CorruptionMarker(recovered.damage(), state.hardState()).write(disk, directory);
+        files.deleteLeftoverFiles(false);
+        for (String name : unusableFiles) {
+            disk.rename(directory + "/" + name, directory + "/" + name + CorruptionMarker.QUARANTINE_SUFFIX);
         }
         disk.syncDirectory(directory);
         boolean hadSegments = !segments().isEmpty();
-        begin();
+        openForWriting();
         if (hadSegments) {
             // Persist the hard state in a new segment header. Its only other copies may be in the files that are
             // deleted when the repair ends.
-            roll(0);
+            rollSegment(0);
         }
     }
 
     @Override
     public void endRepair() throws IOException {
-        DamageNote.delete(disk, directory);
+        CorruptionMarker.delete(disk, directory);
     }
 
-    private Segment current() {
+    private Segment currentSegment() {
         return Objects.requireNonNull(current);
     }
 
     /** Returns the segment that receives new writes. */
-    Segment newest() {
-        return current();
+    Segment activeSegment() {
+        return currentSegment();
     }
 
     private List<Segment> segments() {
@@ -176,22 +176,22 @@ public final class SegmentedLog implements LogStore {
         if (failed) {
             throw new IOException("the log in " + directory + " failed before and accepts no more writes");
         }
-        String objection = state.objection(write);
-        if (!objection.isEmpty()) {
-            throw new IllegalArgumentException(objection);
+        String error = state.validate(write);
+        if (!error.isEmpty()) {
+            throw new IllegalArgumentException(error);
         }
         failed = true; // Stays set if the write throws, because appending after a partial write could corrupt the log.
         int length = Batch.encodedLength(write);
-        if (!fits(length)) {
-            roll(length);
+        if (!fitsInSegment(length)) {
+            rollSegment(length);
         }
         write(write, length, false);
         failed = false;
     }
 
-    private boolean fits(int length) {
-        int footer = (current().index().marks() + 2) * 16 + SegmentFooter.TRAILER_BYTES;
-        return position + length + footer <= current().header.fileBytes();
+    private boolean fitsInSegment(int length) {
+        int footer = (currentSegment().index().markCount() + 2) * 16 + SegmentFooter.TRAILER_BYTES;
+        return position + length + footer <= currentSegment().header.fileBytes();
     }
 
     private void write(Write write, int length, boolean closing) throws IOException {
@@ -200,13 +200,13 @@ public final class SegmentedLog implements LogStore {
             buffer = ByteBuffer.allocateDirect(Math.max(length + padding, buffer.capacity() * 2));
         }
         Batch.Header header = Batch.encode(
-                write, closing, lastBatch + 1, syncedBatch, current().salt(), position, buffer);
+                write, closing, lastBatch + 1, syncedBatch, currentSegment().salt(), position, buffer);
         buffer.limit(length + padding).put(length, ZEROS, 0, padding);
-        current().file.write(buffer, position);
+        currentSegment().file.write(buffer, position);
         lastBatch++;
-        noteChange(write, position + header.entriesOffset(), position + length);
+        applyToMetadata(write, position + header.entriesOffset(), position + length);
         position += length;
-        if (buffer.capacity() > LARGEST_KEPT_BUFFER_BYTES) {
+        if (buffer.capacity() > MAX_RETAINED_BUFFER_BYTES) {
             buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
         }
     }
@@ -219,10 +219,10 @@ public final class SegmentedLog implements LogStore {
         long end = position + length;
         long blockEnd = (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
         boolean beginsBlock = blockEnd - BLOCK_BYTES >= position;
-        return beginsBlock && blockEnd <= current().header.fileBytes() ? (int) (blockEnd - end) : 0;
+        return beginsBlock && blockEnd <= currentSegment().header.fileBytes() ? (int) (blockEnd - end) : 0;
     }
 
-    private void noteChange(Write write, long offset, long end) {
+    private void applyToMetadata(Write write, long offset, long end) {
         state.apply(write);
         EntryId reset = write.reset();
         if (reset != null) {
@@ -233,10 +233,10 @@ public final class SegmentedLog implements LogStore {
         if (write.truncateFrom() != 0) {
             syncedIndex = Math.min(syncedIndex, write.truncateFrom() - 1);
         }
-        LogRecovery.place(write, current(), offset, end, segments());
+        LogRecovery.updateIndexes(write, currentSegment(), offset, end, segments());
     }
 
-    private void startsBehind(EntryId id) {
+    private void advanceLogStart(EntryId id) {
         beforeFirst.accumulateAndGet(id, (known, now) -> now.index() > known.index() ? now : known);
     }
 
@@ -244,10 +244,10 @@ public final class SegmentedLog implements LogStore {
      * Seals and syncs the active segment, then starts a new one. Without the sync, a crash could keep the new segment
      * and lose the end of the old one, leaving a gap in the log.
      */
-    private void roll(int length) throws IOException {
-        current().seal(lastBatch, state.last(), position);
-        current().file.sync();
-        synced();
+    private void rollSegment(int length) throws IOException {
+        currentSegment().seal(lastBatch, state.last(), position);
+        currentSegment().file.sync();
+        markSynced();
         beginSegment(length);
     }
 
@@ -266,7 +266,7 @@ public final class SegmentedLog implements LogStore {
         position = SegmentHeader.BYTES;
     }
 
-    private void synced() {
+    private void markSynced() {
         syncedBatch = lastBatch;
         syncedIndex = state.last().index();
     }
@@ -279,19 +279,19 @@ public final class SegmentedLog implements LogStore {
         // Never retry a failed sync. The kernel may have dropped the dirty pages, so a retry could report success for
         // data that is lost.
         failed = true;
-        current().file.sync();
-        synced();
+        currentSegment().file.sync();
+        markSynced();
         failed = false;
     }
 
     @Override
     public void prepareNextSegment() throws IOException {
-        files.prepareSpare();
+        files.preallocateSpareFile();
     }
 
     @Override
     public boolean needsNextSegment() {
-        return position >= current().header.fileBytes() / 2 && !files.hasSpare();
+        return position >= currentSegment().header.fileBytes() / 2 && !files.hasSpareFile();
     }
 
     @Override
@@ -300,7 +300,7 @@ public final class SegmentedLog implements LogStore {
         long end = Math.min(to, syncedIndex + 1);
         for (Segment segment : segments()) {
             SegmentIndex index = segment.index();
-            if (!index.isEmpty() && index.first() <= from && from <= index.last()) {
+            if (!index.isEmpty() && index.firstIndex() <= from && from <= index.lastIndex()) {
                 try {
                     segment.read(from, end, maxBytes, entries);
                 } catch (IOException e) {
@@ -317,23 +317,23 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public void compact(long firstIndex) throws IOException {
-        synchronized (retiring) { // Only compactions take this lock, so it never blocks reads or appends.
+        synchronized (pendingRemoval) { // Only compactions take this lock, so it never blocks reads or appends.
             List<Segment> all = segments();
-            int gone = all.size() - 1;
-            while (gone > 0 && !mayBeginWith(all, gone, firstIndex)) {
-                gone--;
+            int removable = all.size() - 1;
+            while (removable > 0 && !canCompactBefore(all, removable, firstIndex)) {
+                removable--;
             }
-            if (gone > 0) {
-                int dropped = gone;
-                startsBehind(all.get(gone).prev());
+            if (removable > 0) {
+                int dropped = removable;
+                advanceLogStart(all.get(removable).previousEntryId());
                 segments.updateAndGet(now -> List.copyOf(now.subList(dropped, now.size())));
-                retiring.addAll(all.subList(0, gone));
+                pendingRemoval.addAll(all.subList(0, removable));
             }
             // Remove the oldest segment first and sync each removal. Otherwise a crash or an error could leave a gap in
             // the log.
-            for (Segment next = retiring.peek(); next != null; next = retiring.peek()) {
-                files.retire(next);
-                retiring.remove();
+            for (Segment next = pendingRemoval.peek(); next != null; next = pendingRemoval.peek()) {
+                files.recycleOrDelete(next);
+                pendingRemoval.remove();
             }
         }
     }
@@ -342,9 +342,9 @@ public final class SegmentedLog implements LogStore {
      * Returns whether compaction may remove all segments before the given one. Their entries must be obsolete, and no
      * remaining truncation record may refer to them, or recovery could not replay that record.
      */
-    private static boolean mayBeginWith(List<Segment> all, int position, long firstIndex) {
-        long start = all.get(position).prev().index();
-        return start < firstIndex && all.stream().skip(position).allMatch(each -> each.lowestCut() > start);
+    private static boolean canCompactBefore(List<Segment> all, int position, long firstIndex) {
+        long start = all.get(position).previousEntryId().index();
+        return start < firstIndex && all.stream().skip(position).allMatch(each -> each.lowestTruncationIndex() > start);
     }
 
     @Override
@@ -356,7 +356,7 @@ public final class SegmentedLog implements LogStore {
     public long sizeBytes() {
         long bytes = 0;
         for (Segment segment : segments()) {
-            bytes += segment.used();
+            bytes += segment.usedBytes();
         }
         return bytes;
     }
@@ -371,11 +371,11 @@ public final class SegmentedLog implements LogStore {
             if (!failed) {
                 failed = true;
                 if (syncedBatch < lastBatch) {
-                    current().file.sync();
-                    synced();
+                    currentSegment().file.sync();
+                    markSynced();
                 }
                 write(new Write(null, 0, List.of(), null), Batch.HEADER_BYTES, true);
-                current().file.sync();
+                currentSegment().file.sync();
             }
         } finally {
             closeFiles();

@@ -34,18 +34,18 @@ public final class SnapshotDirectory implements SnapshotStore {
     private static final String META = ".meta";
     private static final String DATA = ".data";
     private static final String PART = ".part";
-    private static final String NOTE = ".note" + PART;
+    private static final String CHECKPOINT = ".note" + PART;
     private static final String TAKING = ".taking";
     static final int BUFFER_BYTES = 256 * 1024;
 
     /** The initial size of the write buffer, which doubles as needed up to {@link #BUFFER_BYTES}. */
-    private static final int FIRST_BUFFER_BYTES = 4 * 1024;
+    private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
 
     /**
      * The number of bytes between syncs of a snapshot file. One large sync at the end would delay the syncs of the Raft
      * log.
      */
-    private static final int SYNCED_EVERY_BYTES = 4 << 20;
+    private static final int SYNC_EVERY_BYTES = 4 << 20;
 
     private final Disk disk;
     private final String directory;
@@ -85,9 +85,9 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     private @Nullable SnapshotMeta readMeta(String path) throws IOException {
         try (DiskFile file = disk.open(path, false)) {
-            ByteBuffer bytes = WholeReads.read(file, ByteBuffer.allocate(Math.toIntExact(file.size())), 0);
+            ByteBuffer bytes = DiskFiles.readFully(file, ByteBuffer.allocate(Math.toIntExact(file.size())), 0);
             SnapshotMeta meta = SnapshotMetaFormat.decode(bytes);
-            return hasItsData(meta) ? meta : null;
+            return hasIntactData(meta) ? meta : null;
         } catch (IllegalArgumentException e) {
             LOG.warn("ignoring a corrupt snapshot: snapshot={} cause={}", path, e.getMessage());
             return null;
@@ -98,21 +98,21 @@ public final class SnapshotDirectory implements SnapshotStore {
      * Returns whether the snapshot's data file is intact. Without this check, a corrupt snapshot would hide an older
      * one that can be restored.
      */
-    private boolean hasItsData(SnapshotMeta meta) throws IOException {
+    private boolean hasIntactData(SnapshotMeta meta) throws IOException {
         String path = path(meta.id(), DATA);
         if (!disk.exists(path)) {
             LOG.warn("ignoring a snapshot whose data file is missing: snapshot={}", path);
             return false;
         }
         try (DiskFile file = disk.open(path, false)) {
-            boolean whole = file.size() == meta.sizeBytes() && checksum(file, meta.sizeBytes()) == meta.crc32c();
-            if (!whole) {
+            boolean intact = file.size() == meta.sizeBytes() && checksum(file, meta.sizeBytes()) == meta.crc32c();
+            if (!intact) {
                 LOG.warn(
                         "ignoring a corrupt snapshot with a wrong size or checksum: snapshot={} bytes={}",
                         path,
                         file.size());
             }
-            return whole;
+            return intact;
         }
     }
 
@@ -125,7 +125,7 @@ public final class SnapshotDirectory implements SnapshotStore {
     public Draft create(SnapshotMeta draft) throws IOException {
         String path = path(draft.id(), TAKING);
         disk.delete(path);
-        return new Taken(new Writing(draft, disk.open(path, true), 0, TAKING));
+        return new LocalDraft(new SnapshotFileWriter(draft, disk.open(path, true), 0, TAKING));
     }
 
     @Override
@@ -133,79 +133,80 @@ public final class SnapshotDirectory implements SnapshotStore {
         // Delete partial downloads of other snapshots, which the leader no longer offers.
         deleteIf(name -> name.endsWith(PART) && !name.startsWith(name(meta.id())));
         DiskFile file = disk.open(path(meta.id(), PART), true);
-        FetchedPrefix prefix = new FetchedPrefix(disk, directory, name(meta.id()) + NOTE, file);
+        DownloadCheckpoint checkpoint = new DownloadCheckpoint(disk, directory, name(meta.id()) + CHECKPOINT, file);
         try {
-            return new Received(new Writing(meta, file, prefix.verify(meta.sizeBytes()), PART), prefix);
+            return new SnapshotDownload(
+                    new SnapshotFileWriter(meta, file, checkpoint.verify(meta.sizeBytes()), PART), checkpoint);
         } catch (IOException e) {
             file.close();
             throw e;
         }
     }
 
-    private record Taken(Writing writing) implements Draft {
+    private record LocalDraft(SnapshotFileWriter writer) implements Draft {
         @Override
         public OutputStream stream() {
-            return writing;
+            return writer;
         }
 
         @Override
         public SnapshotMeta publish() throws IOException {
-            return writing.publishTaken();
+            return writer.publishLocalSnapshot();
         }
 
         @Override
         public void close() throws IOException {
-            writing.close();
-            writing.deleteUnlessPublished();
+            writer.close();
+            writer.deleteUnlessPublished();
         }
     }
 
-    private record Received(Writing writing, FetchedPrefix prefix) implements Incoming {
+    private record SnapshotDownload(SnapshotFileWriter writer, DownloadCheckpoint checkpoint) implements Incoming {
         @Override
         public long receivedBytes() {
-            return writing.written();
+            return writer.writtenBytes();
         }
 
         @Override
         public void write(ByteBuffer data) throws IOException {
-            writing.write(data);
-            prefix.grew(data.duplicate(), writing.written());
+            writer.write(data);
+            checkpoint.onAppended(data.duplicate(), writer.writtenBytes());
         }
 
         @Override
         public void publish() throws IOException {
-            writing.publishReceived(prefix::sync);
-            prefix.forget();
+            writer.publishDownloadedSnapshot(checkpoint::sync);
+            checkpoint.delete();
         }
 
         @Override
         public void close() throws IOException {
-            try (writing) {
-                if (!writing.isPublished()) {
-                    prefix.interrupted(writing.written());
+            try (writer) {
+                if (!writer.isPublished()) {
+                    checkpoint.onInterrupted(writer.writtenBytes());
                 }
             }
         }
     }
 
-    private interface Syncing {
+    private interface SyncAction {
         void run() throws IOException;
     }
 
     /** Writes a snapshot to a temporary file, and publishes the file when it is complete. */
-    private final class Writing extends OutputStream {
+    private final class SnapshotFileWriter extends OutputStream {
         private final SnapshotMeta meta;
         private final DiskFile file;
-        private ByteBuffer pending = ByteBuffer.allocate(FIRST_BUFFER_BYTES);
+        private ByteBuffer pending = ByteBuffer.allocate(INITIAL_BUFFER_BYTES);
         private final String path;
-        private long written;
+        private long writtenBytes;
         private long synced;
         private boolean published;
 
-        Writing(SnapshotMeta meta, DiskFile file, long written, String suffix) {
+        SnapshotFileWriter(SnapshotMeta meta, DiskFile file, long writtenBytes, String suffix) {
             this.meta = meta;
             this.file = file;
-            this.written = written;
+            this.writtenBytes = writtenBytes;
             this.path = path(meta.id(), suffix);
         }
 
@@ -222,12 +223,12 @@ public final class SnapshotDirectory implements SnapshotStore {
                 pending.put(bytes, offset + done, step);
                 done += step;
                 if (!pending.hasRemaining()) {
-                    makeRoom();
+                    growOrFlushBuffer();
                 }
             }
         }
 
-        private void makeRoom() throws IOException {
+        private void growOrFlushBuffer() throws IOException {
             if (pending.capacity() < BUFFER_BYTES) {
                 pending = ByteBuffer.allocate(pending.capacity() * 2).put(pending.flip());
             } else {
@@ -237,8 +238,8 @@ public final class SnapshotDirectory implements SnapshotStore {
 
         void write(ByteBuffer data) throws IOException {
             int length = data.remaining();
-            file.write(data.duplicate(), written);
-            written += length;
+            file.write(data.duplicate(), writtenBytes);
+            writtenBytes += length;
         }
 
         @Override
@@ -246,61 +247,61 @@ public final class SnapshotDirectory implements SnapshotStore {
             pending.flip();
             write(pending);
             pending.clear();
-            if (written - synced >= SYNCED_EVERY_BYTES) {
+            if (writtenBytes - synced >= SYNC_EVERY_BYTES) {
                 file.sync();
-                synced = written;
+                synced = writtenBytes;
             }
         }
 
-        long written() {
-            return written;
+        long writtenBytes() {
+            return writtenBytes;
         }
 
-        SnapshotMeta publishTaken() throws IOException {
+        SnapshotMeta publishLocalSnapshot() throws IOException {
             flush();
-            SnapshotMeta whole = new SnapshotMeta(
+            SnapshotMeta finalMeta = new SnapshotMeta(
                     meta.id(),
                     meta.lastIncluded(),
                     meta.configuration(),
                     meta.configurationIndex(),
-                    written,
-                    checksum(file, written));
-            publishAs(whole, file::sync);
-            return whole;
+                    writtenBytes,
+                    checksum(file, writtenBytes));
+            publishAs(finalMeta, file::sync);
+            return finalMeta;
         }
 
-        void publishReceived(Syncing syncing) throws IOException {
-            if (written != meta.sizeBytes() || checksum(file, written) != meta.crc32c()) {
-                long arrived = written;
-                written = 0;
+        void publishDownloadedSnapshot(SyncAction syncAction) throws IOException {
+            if (writtenBytes != meta.sizeBytes() || checksum(file, writtenBytes) != meta.crc32c()) {
+                long arrived = writtenBytes;
+                writtenBytes = 0;
                 disk.delete(path);
                 throw new IOException("snapshot " + Long.toHexString(meta.id()) + " arrived corrupt and was discarded:"
                         + " wrong size or checksum (" + arrived
                         + " of " + meta.sizeBytes() + " bytes received)");
             }
-            if (file.size() > written) {
-                file.truncate(written); // Remove trailing bytes from an earlier download.
+            if (file.size() > writtenBytes) {
+                file.truncate(writtenBytes); // Remove trailing bytes from an earlier download.
             }
-            publishAs(meta, syncing);
+            publishAs(meta, syncAction);
         }
 
-        private void publishAs(SnapshotMeta whole, Syncing syncing) throws IOException {
+        private void publishAs(SnapshotMeta finalMeta, SyncAction syncAction) throws IOException {
             // The data, the metadata and both renames must be durable before the snapshot is visible. The log is then
             // compacted, so losing the snapshot would lose committed entries (Raft paper, §7).
-            syncing.run();
-            disk.rename(path, path(whole.id(), DATA));
+            syncAction.run();
+            disk.rename(path, path(finalMeta.id(), DATA));
             published = true;
-            String draft = path(whole.id(), META + TAKING);
+            String draft = path(finalMeta.id(), META + TAKING);
             try (DiskFile metaFile = disk.open(draft, true)) {
-                metaFile.write(SnapshotMetaFormat.encode(whole), 0);
+                metaFile.write(SnapshotMetaFormat.encode(finalMeta), 0);
                 metaFile.sync();
             }
-            disk.rename(draft, path(whole.id(), META));
+            disk.rename(draft, path(finalMeta.id(), META));
             disk.syncDirectory(directory);
             SnapshotMeta known = newest;
             if (known == null
-                    || known.lastIncluded().index() <= whole.lastIncluded().index()) {
-                newest = whole;
+                    || known.lastIncluded().index() <= finalMeta.lastIncluded().index()) {
+                newest = finalMeta;
             }
         }
 
@@ -324,7 +325,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, size));
         for (long at = 0; at < size; at += BUFFER_BYTES) {
             chunk.clear().limit((int) Math.min(BUFFER_BYTES, size - at));
-            crc.update(WholeReads.read(file, chunk, at));
+            crc.update(DiskFiles.readFully(file, chunk, at));
         }
         return (int) crc.getValue();
     }
@@ -338,8 +339,8 @@ public final class SnapshotDirectory implements SnapshotStore {
 
             @Override
             public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+                byte[] singleByte = new byte[1];
+                return read(singleByte, 0, 1) < 0 ? -1 : singleByte[0] & 0xFF;
             }
 
             @Override
@@ -354,7 +355,7 @@ public final class SnapshotDirectory implements SnapshotStore {
                     }
                     return -1;
                 }
-                int count = WholeReads.read(
+                int count = DiskFiles.readFully(
                                 file, ByteBuffer.wrap(target, offset, wanted).slice(), at)
                         .limit();
                 if (count == 0) {
@@ -400,9 +401,9 @@ public final class SnapshotDirectory implements SnapshotStore {
         disk.syncDirectory(directory);
     }
 
-    private void deleteIf(Predicate<String> unwanted) throws IOException {
+    private void deleteIf(Predicate<String> filter) throws IOException {
         for (String name : disk.list(directory)) {
-            if (unwanted.test(name)) {
+            if (filter.test(name)) {
                 disk.delete(directory + "/" + name);
             }
         }

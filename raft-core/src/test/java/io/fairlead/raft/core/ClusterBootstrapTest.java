@@ -1,10 +1,10 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Given.voteAnswer;
+import static io.fairlead.raft.core.Fixtures.requestVote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
@@ -28,11 +28,11 @@ class ClusterBootstrapTest {
     private final CoreCluster cluster = new CoreCluster(1, 3);
 
     @Test
-    void a_cluster_is_founded_when_all_its_voters_have_been_up_and_not_before() {
+    void bootstrap_waits_until_all_voters_are_running() {
         cluster.node(3).crash();
         cluster.run(5 * SECOND);
 
-        assertThat(cluster.node(1).server.standing()).isEqualTo(Standing.UNPROVEN);
+        assertThat(cluster.node(1).server.repairState()).isEqualTo(Standing.UNPROVEN);
         assertThat(cluster.node(1).server.leader()).isZero();
         assertThat(cluster.node(1).awaited).containsExactly(3L);
         assertThat(cluster.node(1).server.explain(cluster.now))
@@ -46,7 +46,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void a_founder_that_was_never_reached_and_a_lost_disk_do_not_found_the_cluster_again() {
+    void two_members_with_empty_logs_cannot_bootstrap_an_existing_cluster_again() {
         while (cluster.node(3).standing != Standing.WHOLE) {
             cluster.run(CoreCluster.MILLIS / 2);
         }
@@ -59,7 +59,7 @@ class ClusterBootstrapTest {
         assertThat(cluster.node(3).server.lastIndex()).isZero();
 
         other.crash();
-        other.wipe();
+        other.wipeDisk();
         leader.crash();
         other.start();
         cluster.heal();
@@ -74,7 +74,7 @@ class ClusterBootstrapTest {
                 .allMatch(node -> node.standing == Standing.WHOLE && node.state.equals(List.of(42L)));
     }
 
-    private CoreCluster.Node member(long id, long... voters) {
+    private CoreCluster.Node addMember(long id, long... voters) {
         List<Member> members = new ArrayList<>();
         for (long voter : voters) {
             members.add(Member.of(voter, "n" + voter));
@@ -86,9 +86,9 @@ class ClusterBootstrapTest {
 
     /** Member 4 is started in place of member 3. Members 1 and 2 must not end up in two clusters. */
     @Test
-    void a_founder_with_other_voters_is_not_taken_for_one() {
+    void member_with_a_different_voter_list_cannot_join_the_bootstrap() {
         cluster.node(3).crash();
-        CoreCluster.Node other = member(4, 1, 2, 4);
+        CoreCluster.Node other = addMember(4, 1, 2, 4);
         other.start();
         cluster.run(5 * SECOND);
 
@@ -105,25 +105,26 @@ class ClusterBootstrapTest {
 
     /** Member 3 responds to the bootstrap probes, and restarts with other voters before its own bootstrap finishes. */
     @Test
-    void who_is_refilled_takes_the_members_from_the_log() {
+    void repaired_member_uses_the_configuration_in_the_log_instead_of_its_settings() {
         cluster.filter = message -> message.to() != 3 || !(message instanceof RollCallReply);
         cluster.awaitLeader();
         cluster.node(3).crash();
         assertThat(cluster.node(3).standing).isEqualTo(Standing.UNPROVEN);
-        CoreCluster.Node again = member(3, 3, 4, 5);
-        again.start();
+        CoreCluster.Node restarted = addMember(3, 3, 4, 5);
+        restarted.start();
         cluster.run(5 * SECOND);
 
-        assertThat(again.standing).isEqualTo(Standing.WHOLE);
-        assertThat(again.server.configuration().voters()).containsExactly(1L, 2L, 3L);
+        assertThat(restarted.standing).isEqualTo(Standing.WHOLE);
+        assertThat(restarted.server.configuration().voters()).containsExactly(1L, 2L, 3L);
     }
 
     /** Granting this vote could merge two clusters that were bootstrapped with different voters. */
     @Test
-    void a_candidate_without_a_log_is_among_the_voters_of_whoever_votes_for_it() {
-        Scene scene = Scene.of("1:\n2:\n3:\n4 outside:");
-        assertThat(voteAnswer(scene, new RequestPreVote(4, 1, 1, EntryId.ZERO))).isEqualTo(Refusal.REMOVED);
-        assertThat(voteAnswer(scene, new RequestVote(4, 1, 1, EntryId.ZERO, false)))
+    void unknown_candidate_with_an_empty_log_is_rejected() {
+        ScriptedCluster scripted = ScriptedCluster.of("1:\n2:\n3:\n4 outside:");
+        assertThat(requestVote(scripted, new RequestPreVote(4, 1, 1, EntryId.ZERO)))
+                .isEqualTo(Refusal.REMOVED);
+        assertThat(requestVote(scripted, new RequestVote(4, 1, 1, EntryId.ZERO, false)))
                 .isEqualTo(Refusal.REMOVED);
     }
 
@@ -133,9 +134,10 @@ class ClusterBootstrapTest {
     private final List<PersistBatch> written = new ArrayList<>();
     private final List<String> differences = new ArrayList<>();
     private final List<String> awaited = new ArrayList<>();
-    private final RaftServer founder = new RaftServer(
-            new ServerSettings(1, CoreCluster.E, CoreCluster.E / 3, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
-            new Restored(
+    private final RaftServer server = new RaftServer(
+            new ServerSettings(
+                    1, CoreCluster.TIMEOUT, CoreCluster.TIMEOUT / 3, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
+            new RestoredState(
                     HardState.INITIAL,
                     EntryId.ZERO,
                     EntryId.ZERO,
@@ -149,7 +151,7 @@ class ClusterBootstrapTest {
                     true),
             7,
             0,
-            new NoOutbox() {
+            new NoOpOutbox() {
                 @Override
                 public void send(RaftMessage message) {
                     sent.add(message);
@@ -161,169 +163,174 @@ class ClusterBootstrapTest {
                 }
 
                 @Override
-                public void foundersAwaited(SortedSet<Long> silent) {
+                public void onBootstrapWaiting(SortedSet<Long> silent) {
                     awaited.add(silent.toString());
                 }
 
                 @Override
-                public void founderDiffers(long member, String why) {
-                    differences.add(member + " " + why);
+                public void onBootstrapMismatch(long member, String reason) {
+                    differences.add(member + " " + reason);
                 }
             });
 
     /** Responds to the pending bootstrap probes for members 2 and 3, reporting empty logs. */
-    private void answer(long lifeOf2, long lifeOf3, long termOf2) {
-        founder.flush(0);
+    private void respondToProbes(long processRunOf2, long processRunOf3, long termOf2) {
+        server.flush(0);
         List<RaftMessage> calls = List.copyOf(sent);
         sent.clear();
         for (RaftMessage message : calls) {
             if (message instanceof RollCall call) {
-                founder.onMessage(
+                server.onMessage(
                         call.to() == 2
-                                ? new RollCallReply(2, 1, call.call(), lifeOf2, termOf2, true)
-                                : new RollCallReply(3, 1, call.call(), lifeOf3, 0, true),
+                                ? new RollCallReply(2, 1, call.call(), processRunOf2, termOf2, true)
+                                : new RollCallReply(3, 1, call.call(), processRunOf3, 0, true),
                         0);
             }
         }
-        founder.flush(0);
+        server.flush(0);
     }
 
     @Test
-    void both_calls_are_answered_by_the_same_lives() {
-        answer(22, 33, 0);
-        answer(22, 44, 0);
+    void voter_restart_between_bootstrap_probes_requires_another_round() {
+        respondToProbes(22, 33, 0);
+        respondToProbes(22, 44, 0);
         assertThat(written).isEmpty();
-        answer(22, 44, 0);
+        respondToProbes(22, 44, 0);
         assertThat(written)
                 .singleElement()
                 .satisfies(batch -> assertThat(batch.endsRepair()).isTrue());
     }
 
     @Test
-    void it_is_whole_when_that_is_on_disk_and_has_no_vote_left_in_the_terms_of_the_others() {
-        answer(22, 33, 5);
-        answer(22, 33, 5);
+    void bootstrap_finishes_only_after_a_vote_in_the_highest_reported_term_is_durable() {
+        respondToProbes(22, 33, 5);
+        respondToProbes(22, 33, 5);
 
         assertThat(written.get(0).hardState()).isEqualTo(new HardState(5, 1, 0));
-        assertThat(founder.standing()).isEqualTo(Standing.UNPROVEN);
-        founder.onPersisted(written.get(0).number() - 1, 0);
-        assertThat(founder.standing()).as("an earlier write").isEqualTo(Standing.UNPROVEN);
-        founder.onPersisted(written.get(0).number(), 0);
-        assertThat(founder.standing()).isEqualTo(Standing.WHOLE);
+        assertThat(server.repairState()).isEqualTo(Standing.UNPROVEN);
+        server.onPersisted(written.get(0).number() - 1, 0);
+        assertThat(server.repairState()).as("an earlier write").isEqualTo(Standing.UNPROVEN);
+        server.onPersisted(written.get(0).number(), 0);
+        assertThat(server.repairState()).isEqualTo(Standing.WHOLE);
     }
 
     @Test
-    void somebody_who_has_a_log_says_that_it_is_too_late() {
-        answer(22, 33, 0);
-        founder.flush(0);
+    void bootstrap_is_abandoned_if_a_voter_already_has_a_log() {
+        respondToProbes(22, 33, 0);
+        server.flush(0);
         RollCall call = (RollCall) sent.get(0);
-        founder.onMessage(new RollCallReply(2, 1, call.call(), 22, 1, false), 0);
-        founder.onMessage(new RollCallReply(3, 1, call.call(), 33, 1, true), 0);
-        founder.flush(0);
+        server.onMessage(new RollCallReply(2, 1, call.call(), 22, 1, false), 0);
+        server.onMessage(new RollCallReply(3, 1, call.call(), 33, 1, true), 0);
+        server.flush(0);
 
         assertThat(written).isEmpty();
-        assertThat(founder.explain(0)).anyMatch(line -> line.startsWith("this member is in repair mode (UNPROVEN)"));
+        assertThat(server.explain(0)).anyMatch(line -> line.startsWith("this member is in repair mode (UNPROVEN)"));
     }
 
-    private long call() {
-        founder.flush(0);
+    private long flushAndGetProbeId() {
+        server.flush(0);
         RollCall call = (RollCall) sent.get(sent.size() - 1);
         return call.call();
     }
 
     @Test
-    void a_founder_with_leases_and_one_without_do_not_found_a_cluster_and_it_is_said_once() {
-        Configuration withLeases = Figure.parse("1 lease:\n2:\n3:").get(0).configuration();
+    void lease_setting_mismatch_blocks_bootstrap_and_is_reported_once() {
+        Configuration withLeases =
+                ClusterDiagram.parse("1 lease:\n2:\n3:").get(0).configuration();
         for (int round = 0; round < 3; round++) {
-            long call = call();
-            founder.onMessage(new RollCallReply(2, 1, call, 22, 0, true, withLeases), 0);
-            founder.onMessage(new RollCallReply(3, 1, call, 33, 0, true), 0);
+            long call = flushAndGetProbeId();
+            server.onMessage(new RollCallReply(2, 1, call, 22, 0, true, withLeases), 0);
+            server.onMessage(new RollCallReply(3, 1, call, 33, 0, true), 0);
         }
-        founder.flush(0);
+        server.flush(0);
         assertThat(written).isEmpty();
         assertThat(differences).containsExactly("2 was started with leader leases, but this member without them");
     }
 
     /** The second round needs new responses, to prove that all logs were empty at the same time. */
     @Test
-    void answers_to_an_earlier_call_do_not_count_for_the_next() {
-        long first = call();
+    void duplicate_bootstrap_responses_do_not_count_for_the_next_round() {
+        long first = flushAndGetProbeId();
         for (int repeated = 0; repeated < 3; repeated++) {
-            founder.onMessage(new RollCallReply(2, 1, first, 22, 0, true), 0);
-            founder.onMessage(new RollCallReply(3, 1, first, 33, 0, true), 0);
-            founder.flush(0);
+            server.onMessage(new RollCallReply(2, 1, first, 22, 0, true), 0);
+            server.onMessage(new RollCallReply(3, 1, first, 33, 0, true), 0);
+            server.flush(0);
         }
         assertThat(written).isEmpty();
-        assertThat(call()).isNotEqualTo(first);
+        assertThat(flushAndGetProbeId()).isNotEqualTo(first);
     }
 
     @Test
-    void who_is_no_founder_has_no_say() {
-        founder.onMessage(new RollCallReply(9, 1, call(), 99, 8, true), 0);
-        answer(22, 33, 0);
-        answer(22, 33, 0);
+    void bootstrap_response_from_a_non_voter_is_ignored() {
+        server.onMessage(new RollCallReply(9, 1, flushAndGetProbeId(), 99, 8, true), 0);
+        respondToProbes(22, 33, 0);
+        respondToProbes(22, 33, 0);
         assertThat(written).hasSize(1);
-        assertThat(founder.term()).as("the term of a non-voter is ignored").isEqualTo(1);
+        assertThat(server.term()).as("the term of a non-voter is ignored").isEqualTo(1);
     }
 
     @Test
-    void who_has_lost_its_log_does_not_say_that_it_is_empty() {
-        Scene scene = Scene.of("1:\n2:\n3 lost term=1:").forget();
-        scene.deliver(new RollCall(1, 2, 5)).deliver(new RollCall(1, 3, 5)).settle();
-        assertThat(scene.sent(RollCallReply.class))
+    void member_that_lost_its_log_does_not_report_it_as_empty() {
+        ScriptedCluster scripted = ScriptedCluster.of("1:\n2:\n3 lost term=1:").clearSentMessages();
+        scripted.deliver(new RollCall(1, 2, 5)).deliver(new RollCall(1, 3, 5)).runUntilIdle();
+        assertThat(scripted.sentMessages(RollCallReply.class))
                 .extracting(RollCallReply::from, RollCallReply::empty)
                 .containsExactly(tuple(2L, true), tuple(3L, false));
     }
 
     @Test
-    void who_does_not_answer_is_called_again_a_heartbeat_later() {
-        founder.flush(0);
-        assertThat(founder.nextDeadlineNanos()).isEqualTo(CoreCluster.E / 3);
+    void bootstrap_probe_is_retried_after_one_heartbeat_interval() {
+        server.flush(0);
+        assertThat(server.nextDeadlineNanos()).isEqualTo(CoreCluster.TIMEOUT / 3);
     }
 
     @Test
-    void who_is_waited_for_is_said_after_two_election_timeouts_and_then_when_it_changes() {
-        long call = call();
-        founder.flush(CoreCluster.E);
+    void missing_bootstrap_voters_are_reported_after_two_timeouts_and_on_change() {
+        long call = flushAndGetProbeId();
+        server.flush(CoreCluster.TIMEOUT);
         assertThat(awaited).isEmpty();
-        founder.flush(2 * CoreCluster.E);
+        server.flush(2 * CoreCluster.TIMEOUT);
         assertThat(awaited).containsExactly("[2, 3]");
-        founder.flush(3 * CoreCluster.E);
-        founder.onMessage(new RollCallReply(2, 1, call, 22, 0, true), 3 * CoreCluster.E);
-        founder.flush(4 * CoreCluster.E);
-        founder.onMessage(new RollCallReply(3, 1, call, 33, 0, true, Figure.members("3 4 5")), 4 * CoreCluster.E);
-        founder.flush(5 * CoreCluster.E);
+        server.flush(3 * CoreCluster.TIMEOUT);
+        server.onMessage(new RollCallReply(2, 1, call, 22, 0, true), 3 * CoreCluster.TIMEOUT);
+        server.flush(4 * CoreCluster.TIMEOUT);
+        server.onMessage(
+                new RollCallReply(3, 1, call, 33, 0, true, ClusterDiagram.parseMembers("3 4 5")),
+                4 * CoreCluster.TIMEOUT);
+        server.flush(5 * CoreCluster.TIMEOUT);
         assertThat(awaited).containsExactly("[2, 3]", "[3]");
     }
 
     @Test
-    void nobody_is_waited_for_when_the_cluster_is_there_already() {
-        founder.onMessage(new RollCallReply(2, 1, call(), 22, 1, false), 0);
-        founder.flush(3 * CoreCluster.E);
+    void missing_bootstrap_voters_are_not_reported_if_the_cluster_exists() {
+        server.onMessage(new RollCallReply(2, 1, flushAndGetProbeId(), 22, 1, false), 0);
+        server.flush(3 * CoreCluster.TIMEOUT);
         assertThat(awaited).isEmpty();
     }
 
     @Test
-    void a_learner_calls_no_roll() {
-        Scene scene = Scene.of("1:\n2:\n3 learner unproven:");
-        assertThat(scene.elapse(Scene.HEARTBEAT).sent(RollCall.class)).isEmpty();
+    void learner_sends_no_bootstrap_probes() {
+        ScriptedCluster scripted = ScriptedCluster.of("1:\n2:\n3 learner unproven:");
+        assertThat(scripted.runFor(ScriptedCluster.HEARTBEAT).sentMessages(RollCall.class))
+                .isEmpty();
     }
 
     @Test
-    void nor_does_a_member_that_has_entries() {
-        Scene scene = Scene.of("1:\n2:\n3 unproven: 1");
-        assertThat(scene.elapse(Scene.HEARTBEAT).sent(RollCall.class)).isEmpty();
+    void member_with_log_entries_sends_no_bootstrap_probes() {
+        ScriptedCluster scripted = ScriptedCluster.of("1:\n2:\n3 unproven: 1");
+        assertThat(scripted.runFor(ScriptedCluster.HEARTBEAT).sentMessages(RollCall.class))
+                .isEmpty();
     }
 
     @Test
-    void founders_with_and_without_sessions_do_not_found_a_cluster() {
-        Scene scene = Scene.of("1 unproven:\n2 unproven:");
-        scene.actor(1).base =
-                new ConfigurationAt(EntryId.ZERO, Figure.members("1 2").with(Configuration.Sessions.KEPT));
-        scene.actor(2).base =
-                new ConfigurationAt(EntryId.ZERO, Figure.members("1 2").with(Configuration.Sessions.NONE));
-        scene.restart(1).restart(2).elapse(5 * Scene.E);
-        assertThat(scene.leader()).isZero();
-        assertThat(scene.core(1).explain(scene.now())).anyMatch(line -> line.startsWith("member 2 was opened"));
+    void session_setting_mismatch_blocks_bootstrap() {
+        ScriptedCluster scripted = ScriptedCluster.of("1 unproven:\n2 unproven:");
+        scripted.member(1).base = new ConfigurationAt(
+                EntryId.ZERO, ClusterDiagram.parseMembers("1 2").with(Configuration.Sessions.KEPT));
+        scripted.member(2).base = new ConfigurationAt(
+                EntryId.ZERO, ClusterDiagram.parseMembers("1 2").with(Configuration.Sessions.NONE));
+        scripted.restart(1).restart(2).runFor(5 * ScriptedCluster.TIMEOUT);
+        assertThat(scripted.leader()).isZero();
+        assertThat(scripted.core(1).explain(scripted.now())).anyMatch(line -> line.startsWith("member 2 was opened"));
     }
 }

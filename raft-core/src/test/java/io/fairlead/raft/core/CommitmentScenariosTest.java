@@ -19,14 +19,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests when entries are committed, and how followers learn of it (§5.3, §5.4). */
 class CommitmentScenariosTest {
     @Test
-    void quorumIndexAgainstCounting() {
+    void quorum_index_matches_a_brute_force_count() {
         SplitMix random = new SplitMix(3);
         for (int round = 0; round < 2000; round++) {
-            int voters = 1 + (int) random.below(9);
+            int voters = 1 + (int) random.nextBelow(9);
             long[] match = new long[voters + 1];
             StringBuilder words = new StringBuilder();
             for (int id = 1; id <= voters; id++) {
-                match[id] = random.below(6);
+                match[id] = random.nextBelow(6);
                 words.append(id).append(' ');
             }
             long expected = 0;
@@ -36,7 +36,7 @@ class CommitmentScenariosTest {
                     expected = index;
                 }
             }
-            assertThat(Quorum.reached(Figure.members(words.toString()), id -> match[(int) id]))
+            assertThat(Quorum.majorityValue(ClusterDiagram.parseMembers(words.toString()), id -> match[(int) id]))
                     .as(Arrays.toString(match))
                     .isEqualTo(expected);
         }
@@ -44,139 +44,147 @@ class CommitmentScenariosTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0, true", "3, 1, true", "3, 0, false", "5, 2, true", "5, 1, false"})
-    void committedIffAMajorityHasIt(int voters, int answering, boolean committed) {
-        Scene scene = Scene.of(voters).elect(1).elapse(Scene.HEARTBEAT);
-        scene.drop(m -> m instanceof AppendEntriesReply && m.from() > answering + 1)
+    void entry_is_committed_exactly_when_a_majority_has_it(int voters, int answering, boolean committed) {
+        ScriptedCluster cluster = ScriptedCluster.of(voters).elect(1).runFor(ScriptedCluster.HEARTBEAT);
+        cluster.dropMessages(m -> m instanceof AppendEntriesReply && m.from() > answering + 1)
                 .propose(1)
-                .settle();
-        assertThat(scene.log(1)).isEqualTo(committed ? "1 1 |" : "1 | 1");
+                .runUntilIdle();
+        assertThat(cluster.formatLog(1)).isEqualTo(committed ? "1 1 |" : "1 | 1");
     }
 
     @Test
-    void noOpCommitsTheInheritedTail() {
-        Scene scene =
-                Scene.of("1 term=2: 1 | 2 2\n2 term=2: 1 |\n3 term=2: 1 |").elect(1);
-        assertThat(scene.log(1)).isEqualTo("1 2 2 3 |");
+    void no_op_of_a_new_leader_commits_entries_of_earlier_terms() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 | 2 2\n2 term=2: 1 |\n3 term=2: 1 |")
+                .elect(1);
+        assertThat(cluster.formatLog(1)).isEqualTo("1 2 2 3 |");
     }
 
     @Test
-    void learnersDoNotCommit() {
-        Scene scene = Scene.of("1:\n2:\n3:\n4 learner:\n5 learner:").elect(1).elapse(Scene.HEARTBEAT);
-        scene.isolate(2).isolate(3).propose(1).settle();
-        assertThat(scene.log(4)).isEqualTo("1 | 1");
-        assertThat(scene.log(1)).isEqualTo("1 | 1");
+    void learners_do_not_count_toward_a_commit() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:\n4 learner:\n5 learner:")
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.isolate(2).isolate(3).propose(1).runUntilIdle();
+        assertThat(cluster.formatLog(4)).isEqualTo("1 | 1");
+        assertThat(cluster.formatLog(1)).isEqualTo("1 | 1");
     }
 
     /** The leader writes to its disk in parallel with replication (dissertation §10.2.1). */
     @Test
-    void leaderCountsItselfWhenItsOwnDiskIsDone() {
-        Scene scene = Scene.led(3).isolate(3);
-        scene.actor(1).diskHeld = true;
-        scene.propose(1).settle();
-        assertThat(scene.log(2)).as("sent in parallel").isEqualTo("1 | 1");
-        assertThat(scene.log(1)).isEqualTo("1 | 1");
+    void leader_counts_toward_a_commit_only_after_its_own_sync() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
+        cluster.member(1).diskPaused = true;
+        cluster.propose(1).runUntilIdle();
+        assertThat(cluster.formatLog(2)).as("sent in parallel").isEqualTo("1 | 1");
+        assertThat(cluster.formatLog(1)).isEqualTo("1 | 1");
 
-        scene.actor(1).diskHeld = false;
-        scene.settle();
-        assertThat(scene.log(1)).isEqualTo("1 1 |");
+        cluster.member(1).diskPaused = false;
+        cluster.runUntilIdle();
+        assertThat(cluster.formatLog(1)).isEqualTo("1 1 |");
     }
 
     /** The leader still waits for its own sync before it applies the entry. */
     @Test
-    void followersMayBeQuickerThanTheLeadersDisk() {
-        Scene scene = Scene.led(3);
-        scene.actor(1).diskHeld = true;
-        scene.propose(1).settle();
-        assertThat(scene.log(1)).isEqualTo("1 1 |");
-        assertThat(scene.actor(1).applied).hasSize(1);
+    void majority_of_followers_can_commit_before_the_leader_has_synced() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.member(1).diskPaused = true;
+        cluster.propose(1).runUntilIdle();
+        assertThat(cluster.formatLog(1)).isEqualTo("1 1 |");
+        assertThat(cluster.member(1).applied).hasSize(1);
     }
 
     @Test
-    void commitIndexNeverFalls() {
-        Scene scene = Scene.led(3).propose(1).settle();
-        scene.deliver(new Heartbeat(1, 2, 1, 0, 0, 1));
-        scene.deliver(new AppendEntries(1, 2, 1, new EntryId(1, 1), 0, 0, 1, List.of()));
-        assertThat(scene.core(2).commitIndex()).isEqualTo(2);
+    void commit_index_never_decreases() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).propose(1).runUntilIdle();
+        cluster.deliver(new Heartbeat(1, 2, 1, 0, 0, 1));
+        cluster.deliver(new AppendEntries(1, 2, 1, new EntryId(1, 1), 0, 0, 1, List.of()));
+        assertThat(cluster.core(2).commitIndex()).isEqualTo(2);
     }
 
     @Test
-    void heartbeatNeverNamesMoreThanTheFollowerHas() {
-        Scene scene = Scene.led(3)
-                .drop(m -> m instanceof AppendEntries && m.to() == 3)
+    void heartbeat_commit_index_is_limited_to_the_match_index() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .dropMessages(m -> m instanceof AppendEntries && m.to() == 3)
                 .propose(1)
                 .propose(1)
-                .forget();
-        scene.elapse(3 * Scene.HEARTBEAT);
-        assertThat(scene.core(1).commitIndex()).isEqualTo(3);
-        assertThat(scene.sent(Heartbeat.class, 3)).isNotEmpty().allMatch(beat -> beat.commitIndex() <= 1);
+                .clearSentMessages();
+        cluster.runFor(3 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(3);
+        assertThat(cluster.sentMessages(Heartbeat.class, 3)).isNotEmpty().allMatch(beat -> beat.commitIndex() <= 1);
     }
 
     /** A heartbeat that commits beyond the end of the log means that the member has lost acknowledged entries. */
     @Test
-    void heartbeatBeyondTheLogStopsTheMember() {
-        Scene scene = Scene.of("1 term=1: 1\n2:\n3:");
-        assertThatThrownBy(() -> scene.core(1).onMessage(new Heartbeat(2, 1, 1, 5, 0, 1), scene.now()))
+    void heartbeat_with_a_commit_index_beyond_the_log_stops_the_member() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1\n2:\n3:");
+        assertThatThrownBy(() -> cluster.core(1).onMessage(new Heartbeat(2, 1, 1, 5, 0, 1), cluster.now()))
                 .hasMessageContaining("acknowledged entries were lost");
     }
 
     @Test
-    void followersLearnOfTheCommitmentAtOnce() {
-        Scene scene = Scene.led(3);
-        long before = scene.now();
-        scene.propose(1).settle();
-        assertThat(scene.now()).isEqualTo(before);
-        assertThat(scene.log(2)).isEqualTo("1 1 |");
-        assertThat(scene.log(3)).isEqualTo("1 1 |");
+    void followers_learn_of_a_commit_without_waiting_for_a_heartbeat() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        long before = cluster.now();
+        cluster.propose(1).runUntilIdle();
+        assertThat(cluster.now()).isEqualTo(before);
+        assertThat(cluster.formatLog(2)).isEqualTo("1 1 |");
+        assertThat(cluster.formatLog(3)).isEqualTo("1 1 |");
     }
 
     @Test
-    void nothingIsAppliedBeforeItIsCommitted() {
-        Scene scene = Scene.led(3)
-                .drop(AppendEntriesReply.class::isInstance)
+    void nothing_is_applied_before_it_is_committed() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .dropMessages(AppendEntriesReply.class::isInstance)
                 .propose(1)
-                .settle();
+                .runUntilIdle();
         for (long id = 1; id <= 3; id++) {
-            assertThat(scene.actor(id).applied).hasSize(1);
+            assertThat(cluster.member(id).applied).hasSize(1);
         }
     }
 
     @Test
-    void restartedSingleMemberAppliesEverythingAgain() {
-        Scene scene = Scene.of(1).elect(1).propose(1).propose(1).settle();
-        scene.actor(1).applied.clear();
-        scene.restart(1).elect(1);
-        assertThat(scene.actor(1).applied.stream().map(Entry::index)).containsExactly(1L, 2L, 3L, 4L);
+    void restarted_single_member_applies_everything_again() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of(1).elect(1).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).applied.clear();
+        cluster.restart(1).elect(1);
+        assertThat(cluster.member(1).applied.stream().map(Entry::index)).containsExactly(1L, 2L, 3L, 4L);
     }
 
     @Test
-    void proposalOfAFollowerReachesTheLeader() {
-        Scene scene = Scene.led(3).propose(2).settle().propose(3).settle();
-        assertThat(scene.log(2)).isEqualTo("1 1 1 |");
-        scene.pass(Scene.E).elapse(Scene.HEARTBEAT);
+    void proposal_of_a_follower_reaches_the_leader() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .propose(2)
+                .runUntilIdle()
+                .propose(3)
+                .runUntilIdle();
+        assertThat(cluster.formatLog(2)).isEqualTo("1 1 1 |");
+        cluster.advanceClock(ScriptedCluster.TIMEOUT).runFor(ScriptedCluster.HEARTBEAT);
     }
 
     @Test
-    void proposalWithoutALeaderIsRefused() {
-        Scene scene = Scene.of(3).propose(2);
-        assertThat(scene.actor(2).refusedProposals).containsValue(Refusal.NOT_LEADER);
+    void proposal_without_a_leader_is_rejected() {
+        ScriptedCluster cluster = ScriptedCluster.of(3).propose(2);
+        assertThat(cluster.member(2).rejectedProposals).containsValue(Refusal.NOT_LEADER);
     }
 
     @Test
-    void repeatedForwardedProposalIsAppendedOnce() {
-        Scene scene = Scene.led(3).forget().propose(2);
-        var message = scene.sent.get(0);
-        scene.deliver(message).deliver(message).settle();
-        assertThat(scene.core(1).lastIndex()).isEqualTo(2);
+    void repeated_forwarded_proposal_is_appended_once() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).clearSentMessages().propose(2);
+        var message = cluster.sent.get(0);
+        cluster.deliver(message).deliver(message).runUntilIdle();
+        assertThat(cluster.core(1).lastIndex()).isEqualTo(2);
     }
 
     @Test
-    void answerOfOnePeerReleasesOnlyThatOne() {
-        Scene scene = Scene.of(3)
-                .hold(m -> m instanceof AppendEntriesReply || m instanceof HeartbeatReply)
+    void append_response_unblocks_replication_only_to_its_sender() {
+        ScriptedCluster cluster = ScriptedCluster.of(3)
+                .holdMessages(m -> m instanceof AppendEntriesReply || m instanceof HeartbeatReply)
                 .elect(1);
-        assertThat(scene.actor(1).progressOf(2).maySend()).isFalse();
-        scene.acknowledge(2, 1, 1);
-        assertThat(scene.actor(1).progressOf(2).maySend()).isTrue();
-        assertThat(scene.actor(1).progressOf(3).maySend()).isFalse();
+        assertThat(cluster.member(1).progressOf(2).maySend()).isFalse();
+        cluster.acknowledge(2, 1, 1);
+        assertThat(cluster.member(1).progressOf(2).maySend()).isTrue();
+        assertThat(cluster.member(1).progressOf(3).maySend()).isFalse();
     }
 }

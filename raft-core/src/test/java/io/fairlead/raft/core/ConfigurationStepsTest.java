@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Figure.members;
+import static io.fairlead.raft.core.ClusterDiagram.parseMembers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,15 +29,17 @@ class ConfigurationStepsTest {
         "1 2 3, 4 5 6, true",
         "1 2 learners 3, 1 3 learners 2, true",
     })
-    void jointIffMoreThanOneVoterDiffers(String old, String target, boolean joint) {
-        Configuration first = ConfigurationSteps.firstStep(members(old), members(target));
+    void joint_consensus_is_used_exactly_when_several_voters_change(String old, String target, boolean joint) {
+        Configuration first = ConfigurationSteps.nextConfiguration(parseMembers(old), parseMembers(target));
         assertThat(first.isJoint()).isEqualTo(joint);
-        assertThat(joint ? ConfigurationSteps.leaveJoint(first) : first).isEqualTo(members(target));
+        assertThat(joint ? ConfigurationSteps.leaveJointConsensus(first) : first)
+                .isEqualTo(parseMembers(target));
     }
 
     @Test
-    void jointFormOfADemotion() {
-        Configuration joint = ConfigurationSteps.firstStep(members("1 2 3 learners 4"), members("1 4 5 learners 2"));
+    void joint_configuration_records_demoted_voters_as_future_learners() {
+        Configuration joint = ConfigurationSteps.nextConfiguration(
+                parseMembers("1 2 3 learners 4"), parseMembers("1 4 5 learners 2"));
         assertThat(joint.voters()).containsExactly(1L, 4L, 5L);
         assertThat(joint.outgoingVoters()).containsExactly(1L, 2L, 3L);
         assertThat(joint.learners()).isEmpty();
@@ -47,25 +49,25 @@ class ConfigurationStepsTest {
     }
 
     @Test
-    void anyMembershipIsReachedAndEveryStepOverlaps() {
+    void random_membership_changes_reach_their_target_with_overlapping_quorums() {
         SplitMix random = new SplitMix(5);
-        Configuration current = members("1 2 3");
+        Configuration current = parseMembers("1 2 3");
         for (int round = 0; round < 2000; round++) {
             Configuration target = randomMembers(random);
             Configuration learners = ConfigurationSteps.withNewVotersAsLearners(current, target);
             assertThat(learners.voters()).isEqualTo(current.voters());
-            Configuration first = decoded(ConfigurationSteps.firstStep(learners, target));
-            assertOverlap(current, first, random);
+            Configuration first = encodeAndDecode(ConfigurationSteps.nextConfiguration(learners, target));
+            assertQuorumsOverlap(current, first, random);
             current = first;
             if (first.isJoint()) {
-                current = decoded(ConfigurationSteps.leaveJoint(first));
-                assertOverlap(first, current, random);
+                current = encodeAndDecode(ConfigurationSteps.leaveJointConsensus(first));
+                assertQuorumsOverlap(first, current, random);
             }
             assertThat(current).isEqualTo(target);
         }
     }
 
-    private static Configuration decoded(Configuration configuration) {
+    private static Configuration encodeAndDecode(Configuration configuration) {
         return Configuration.decode(ByteBuffer.wrap(configuration.encode()));
     }
 
@@ -73,49 +75,53 @@ class ConfigurationStepsTest {
         StringBuilder voters = new StringBuilder();
         StringBuilder learners = new StringBuilder();
         for (int id = 1; id <= 7; id++) {
-            long part = random.below(4);
+            long part = random.nextBelow(4);
             if (part < 2) {
                 voters.append(id).append(' ');
             } else if (part == 2) {
                 learners.append(id).append(' ');
             }
         }
-        return members((voters.isEmpty() ? "9 " : voters) + (learners.isEmpty() ? "" : "learners " + learners));
+        return parseMembers((voters.isEmpty() ? "9 " : voters) + (learners.isEmpty() ? "" : "learners " + learners));
     }
 
     /** Asserts, for random splits of the members, that two configurations have no disjoint quorums (§6). */
-    private static void assertOverlap(Configuration one, Configuration next, SplitMix random) {
+    private static void assertQuorumsOverlap(Configuration first, Configuration next, SplitMix random) {
         for (int i = 0; i < 50; i++) {
             long chosen = random.next();
-            boolean oneDecides = wins(one, chosen);
-            boolean othersDecide = wins(next, ~chosen);
-            assertThat(oneDecides && othersDecide).as("%s and %s", one, next).isFalse();
+            boolean firstDecides = winsElection(first, chosen);
+            boolean othersDecide = winsElection(next, ~chosen);
+            assertThat(firstDecides && othersDecide)
+                    .as("%s and %s", first, next)
+                    .isFalse();
         }
     }
 
-    private static boolean wins(Configuration configuration, long chosen) {
-        return Quorum.vote(configuration, id -> (chosen >>> id & 1) == 1, id -> false) == Quorum.Outcome.WON;
+    private static boolean winsElection(Configuration configuration, long chosen) {
+        return Quorum.countVotes(configuration, id -> (chosen >>> id & 1) == 1, id -> false) == Quorum.Outcome.WON;
     }
 
     @Test
-    void votesAgainstCounting() {
+    void joint_election_outcome_matches_a_brute_force_count() {
         SplitMix random = new SplitMix(9);
         for (int round = 0; round < 5000; round++) {
             SortedSet<Long> in = randomIds(random);
-            SortedSet<Long> out = random.below(2) == 0 ? new TreeSet<>() : randomIds(random);
+            SortedSet<Long> out = random.nextBelow(2) == 0 ? new TreeSet<>() : randomIds(random);
             long granted = random.next();
             long answered = random.next() | granted;
-            Configuration configuration = joint(in, out);
-            Quorum.Outcome expected = worst(count(in, granted, answered), count(out, granted, answered));
-            assertThat(vote(configuration, granted, answered)).isEqualTo(expected);
+            Configuration configuration = jointConfiguration(in, out);
+            Quorum.Outcome expected =
+                    combineOutcomes(expectedOutcome(in, granted, answered), expectedOutcome(out, granted, answered));
+            assertThat(countVotes(configuration, granted, answered)).isEqualTo(expected);
             if (!out.isEmpty()) {
-                assertThat(vote(joint(out, in), granted, answered)).isEqualTo(expected);
+                assertThat(countVotes(jointConfiguration(out, in), granted, answered))
+                        .isEqualTo(expected);
             }
         }
     }
 
-    private static Quorum.Outcome vote(Configuration configuration, long granted, long answered) {
-        return Quorum.vote(
+    private static Quorum.Outcome countVotes(Configuration configuration, long granted, long answered) {
+        return Quorum.countVotes(
                 configuration,
                 id -> (granted >>> id & 1) == 1,
                 id -> (answered >>> id & 1) == 1 && (granted >>> id & 1) == 0);
@@ -124,7 +130,7 @@ class ConfigurationStepsTest {
     private static SortedSet<Long> randomIds(SplitMix random) {
         SortedSet<Long> ids = new TreeSet<>();
         for (long id = 1; id <= 6; id++) {
-            if (random.below(2) == 0) {
+            if (random.nextBelow(2) == 0) {
                 ids.add(id);
             }
         }
@@ -134,14 +140,14 @@ class ConfigurationStepsTest {
         return ids;
     }
 
-    private static Configuration joint(SortedSet<Long> in, SortedSet<Long> out) {
+    private static Configuration jointConfiguration(SortedSet<Long> in, SortedSet<Long> out) {
         SortedSet<Long> all = new TreeSet<>(in);
         all.addAll(out);
         List<Member> members = all.stream().map(id -> Member.of(id, "n" + id)).toList();
         return new Configuration(members, in, out, new TreeSet<>(), new TreeSet<>(), true, false);
     }
 
-    private static Quorum.Outcome count(SortedSet<Long> voters, long granted, long answered) {
+    private static Quorum.Outcome expectedOutcome(SortedSet<Long> voters, long granted, long answered) {
         long yes = voters.stream().filter(id -> (granted >>> id & 1) == 1).count();
         long open = voters.stream().filter(id -> (answered >>> id & 1) == 0).count();
         if (voters.isEmpty() || yes > voters.size() / 2) {
@@ -150,18 +156,18 @@ class ConfigurationStepsTest {
         return yes + open > voters.size() / 2 ? Quorum.Outcome.PENDING : Quorum.Outcome.LOST;
     }
 
-    private static Quorum.Outcome worst(Quorum.Outcome one, Quorum.Outcome other) {
-        if (one == Quorum.Outcome.LOST || other == Quorum.Outcome.LOST) {
+    private static Quorum.Outcome combineOutcomes(Quorum.Outcome first, Quorum.Outcome other) {
+        if (first == Quorum.Outcome.LOST || other == Quorum.Outcome.LOST) {
             return Quorum.Outcome.LOST;
         }
-        return one == Quorum.Outcome.WON && other == Quorum.Outcome.WON ? Quorum.Outcome.WON : Quorum.Outcome.PENDING;
+        return first == Quorum.Outcome.WON && other == Quorum.Outcome.WON ? Quorum.Outcome.WON : Quorum.Outcome.PENDING;
     }
 
     @Test
-    void whatAConfigurationRefuses() {
-        assertThat(members("3 1 2").members().stream().map(Member::id)).containsExactly(1L, 2L, 3L);
+    void configuration_sorts_members_and_rejects_zero_or_duplicate_ids() {
+        assertThat(parseMembers("3 1 2").members().stream().map(Member::id)).containsExactly(1L, 2L, 3L);
         assertThatThrownBy(() -> Member.of(0, "n0")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> members("1 1")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> members("1 learners 1")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> parseMembers("1 1")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> parseMembers("1 learners 1")).isInstanceOf(IllegalArgumentException.class);
     }
 }

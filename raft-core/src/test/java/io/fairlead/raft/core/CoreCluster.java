@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CoreCluster {
     static final long MILLIS = 1_000_000;
-    static final long E = 150 * MILLIS;
+    static final long TIMEOUT = 150 * MILLIS;
 
     final Map<Long, Node> nodes = new TreeMap<>();
     final SplitMix random;
@@ -39,7 +39,7 @@ final class CoreCluster {
     /** The probability that a message is lost, in percent. */
     int lossPercent;
 
-    int repeatPercent;
+    int duplicatePercent;
     long maxDelayNanos = 5 * MILLIS;
     Predicate<RaftMessage> filter = message -> true;
 
@@ -47,7 +47,7 @@ final class CoreCluster {
     private final Map<Long, Long> leaderOfTerm = new TreeMap<>();
     private final TreeMap<Long, EntryId> committed = new TreeMap<>();
     private final Map<Long, Long> appliedPayload = new TreeMap<>();
-    private final TreeSet<Long> cut = new TreeSet<>();
+    private final TreeSet<Long> isolated = new TreeSet<>();
 
     private record Event(long time, long tieBreak, Runnable action) implements Comparable<Event> {
         @Override
@@ -77,17 +77,17 @@ final class CoreCluster {
         return node;
     }
 
-    void at(long delay, Runnable action) {
+    void schedule(long delay, Runnable action) {
         events.add(new Event(now + delay, random.next(), action));
     }
 
     /** Cuts a node off from all others. */
     void isolate(long id) {
-        cut.add(id);
+        isolated.add(id);
     }
 
     void heal() {
-        cut.clear();
+        isolated.clear();
     }
 
     void run(long nanos) {
@@ -100,7 +100,7 @@ final class CoreCluster {
             events.poll();
             now = Math.max(now, event.time());
             event.action().run();
-            nodes.values().forEach(this::check);
+            nodes.values().forEach(this::checkSafety);
         }
         now = end;
     }
@@ -108,7 +108,7 @@ final class CoreCluster {
     Node awaitLeader() {
         for (int i = 0; i < 400; i++) {
             for (Node node : nodes.values()) {
-                if (node.up && node.server.isReady() && !cut.contains(node.id)) {
+                if (node.up && node.server.isLeaderReady() && !isolated.contains(node.id)) {
                     return node;
                 }
             }
@@ -118,37 +118,37 @@ final class CoreCluster {
     }
 
     /** Ends all faults, restarts crashed members, and returns the leader once the cluster is stable. */
-    Node recover() {
+    Node endFaultsAndAwaitLeader() {
         heal();
         lossPercent = 0;
-        repeatPercent = 0;
+        duplicatePercent = 0;
         maxDelayNanos = MILLIS;
         nodes.values().stream().filter(node -> !node.up).forEach(Node::start);
-        run(4 * E); // Long enough for any pending leadership transfer to end.
+        run(4 * TIMEOUT); // Long enough for any pending leadership transfer to end.
         return awaitLeader();
     }
 
     private void send(RaftMessage message) {
         if (!filter.test(message)
-                || cut.contains(message.from())
-                || cut.contains(message.to())
-                || random.below(100) < lossPercent) {
+                || isolated.contains(message.from())
+                || isolated.contains(message.to())
+                || random.nextBelow(100) < lossPercent) {
             return;
         }
-        int copies = random.below(100) < repeatPercent ? 2 : 1;
+        int copies = random.nextBelow(100) < duplicatePercent ? 2 : 1;
         for (int i = 0; i < copies; i++) {
-            long late = i > 0 && random.below(2) == 0 ? random.below(1_000 * MILLIS) : 0;
-            at(50_000 + random.below(maxDelayNanos) + late, () -> {
+            long late = i > 0 && random.nextBelow(2) == 0 ? random.nextBelow(1_000 * MILLIS) : 0;
+            schedule(50_000 + random.nextBelow(maxDelayNanos) + late, () -> {
                 Node receiver = nodes.get(message.to());
-                if (receiver != null && receiver.up && !cut.contains(message.to())) {
-                    receiver.input(() -> receiver.server.onMessage(message, now));
+                if (receiver != null && receiver.up && !isolated.contains(message.to())) {
+                    receiver.runStep(() -> receiver.server.onMessage(message, now));
                 }
             });
         }
     }
 
     /** Checks Election Safety, Leader Completeness and State Machine Safety (figure 3 of the Raft paper). */
-    private void check(Node node) {
+    private void checkSafety(Node node) {
         if (!node.up) {
             return;
         }
@@ -203,7 +203,7 @@ final class CoreCluster {
         final TreeMap<Long, Entry> log = new TreeMap<>();
         HardState hardState = HardState.INITIAL;
         EntryId beforeFirst = EntryId.ZERO;
-        Restored.ConfigurationAt base;
+        RestoredState.ConfigurationAt base;
 
         @Nullable SnapshotMeta snapshot;
 
@@ -224,13 +224,13 @@ final class CoreCluster {
         private final List<PersistBatch> history = new ArrayList<>();
 
         SortedSet<Long> awaited = new TreeSet<>();
-        final List<PersistBatch> writing = new ArrayList<>();
+        final List<PersistBatch> pendingWrites = new ArrayList<>();
         final Map<Long, Long> reads = new LinkedHashMap<>();
-        final Map<Long, Refusal> refusedReads = new LinkedHashMap<>();
-        final TreeMap<Long, Refusal> refusedProposals = new TreeMap<>();
+        final Map<Long, Refusal> rejectedReads = new LinkedHashMap<>();
+        final TreeMap<Long, Refusal> rejectedProposals = new TreeMap<>();
         final TreeMap<Long, String> changes = new TreeMap<>();
         final List<String> roles = new ArrayList<>();
-        private int life;
+        private int processRun;
         private boolean flushing;
         private @Nullable SnapshotMeta pendingInstall;
 
@@ -242,12 +242,12 @@ final class CoreCluster {
         }
 
         void start() {
-            life++;
+            processRun++;
             up = true;
-            writing.clear();
+            pendingWrites.clear();
             pendingInstall = null;
             // The member crashed after it stored the snapshot, but before it reset the log.
-            if (snapshot != null && !holds(snapshot.lastIncluded())) {
+            if (snapshot != null && !logContains(snapshot.lastIncluded())) {
                 restartLog(snapshot.lastIncluded());
                 if (hardState.term() < lastTerm()) {
                     hardState = new HardState(lastTerm(), 0, hardState.commitIndex());
@@ -272,8 +272,8 @@ final class CoreCluster {
                     tail.isEmpty() ? beforeFirst : tail.get(tail.size() - 1).id();
             boolean fresh = hardState.equals(HardState.INITIAL) && tail.isEmpty();
             server = new RaftServer(
-                    new ServerSettings(id, E, 50 * MILLIS, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
-                    new Restored(
+                    new ServerSettings(id, TIMEOUT, 50 * MILLIS, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
+                    new RestoredState(
                             hardState,
                             beforeFirst,
                             last,
@@ -295,16 +295,16 @@ final class CoreCluster {
 
         /** Simulates a crash. Only a random prefix of the pending disk batches survives. */
         void crash() {
-            int survive = writing.isEmpty() ? 0 : (int) random.below(writing.size() + 1);
+            int survive = pendingWrites.isEmpty() ? 0 : (int) random.nextBelow(pendingWrites.size() + 1);
             for (int i = 0; i < survive; i++) {
-                write(writing.get(i));
+                write(pendingWrites.get(i));
             }
             up = false;
-            life++;
+            processRun++;
         }
 
         /** Makes a stopped member lose all but its first {@code kept} disk batches, and optionally its later votes. */
-        void lose(int kept, boolean votesToo) {
+        void loseWrites(int kept, boolean votesToo) {
             List<PersistBatch> left = new ArrayList<>(history.subList(0, Math.min(kept, history.size())));
             HardState newest = hardState;
             long lostIndex = log.isEmpty() ? beforeFirst.index() : log.lastKey();
@@ -334,7 +334,7 @@ final class CoreCluster {
         }
 
         /** The disk of a member that is down is replaced by an empty one. */
-        void wipe() {
+        void wipeDisk() {
             log.clear();
             history.clear();
             hardState = HardState.INITIAL;
@@ -348,14 +348,14 @@ final class CoreCluster {
             lostUpTo = null;
         }
 
-        private boolean holds(EntryId id) {
-            Entry there = log.get(id.index());
+        private boolean logContains(EntryId id) {
+            Entry existing = log.get(id.index());
             return id.index() <= beforeFirst.index()
-                    || (there != null && there.id().equals(id));
+                    || (existing != null && existing.id().equals(id));
         }
 
-        private void restartLog(EntryId behind) {
-            write(new PersistBatch(0, behind, 0, List.of(), null, false, true, List.of()));
+        private void restartLog(EntryId lastIncluded) {
+            write(new PersistBatch(0, lastIncluded, 0, List.of(), null, false, true, List.of()));
         }
 
         private long lastTerm() {
@@ -369,16 +369,16 @@ final class CoreCluster {
         }
 
         private void scheduleTick() {
-            int thisLife = life;
-            at(Math.max(0, Math.min(server.nextDeadlineNanos() - now, 20 * MILLIS)), () -> {
-                if (life == thisLife) {
-                    input(() -> server.onTick(now));
+            int scheduledRun = processRun;
+            schedule(Math.max(0, Math.min(server.nextDeadlineNanos() - now, 20 * MILLIS)), () -> {
+                if (processRun == scheduledRun) {
+                    runStep(() -> server.onTick(now));
                     scheduleTick();
                 }
             });
         }
 
-        void input(Runnable input) {
+        void runStep(Runnable input) {
             if (flushing) {
                 throw new AssertionError("re-entered");
             }
@@ -389,14 +389,14 @@ final class CoreCluster {
         }
 
         void propose(long value) {
-            input(() -> server.propose(
+            runStep(() -> server.propose(
                     Entry.proposal(
                             EntryKind.COMMAND, id, value, ByteBuffer.allocate(8).putLong(0, value)),
                     now));
         }
 
         void read(long readId) {
-            input(() -> server.readIndex(readId, now));
+            runStep(() -> server.readIndex(readId, now));
         }
 
         void takeSnapshot() {
@@ -418,9 +418,9 @@ final class CoreCluster {
             snapshotState = new ArrayList<>(state);
             snapshots.put(meta.id(), snapshotState);
             base = server.configurationAt(appliedIndex);
-            input(() -> {
+            runStep(() -> {
                 server.onSnapshotAvailable(meta, now);
-                long limit = server.compactableUpTo(meta.lastIncluded().index() - random.below(5), now);
+                long limit = server.compactableUpTo(meta.lastIncluded().index() - random.nextBelow(5), now);
                 if (limit > beforeFirst.index()) {
                     beforeFirst = server.entryId(limit);
                     base = server.configurationAt(limit);
@@ -437,22 +437,22 @@ final class CoreCluster {
 
         @Override
         public void persist(PersistBatch batch) {
-            writing.add(batch);
-            int thisLife = life;
-            at(random.below(2 * syncNanos) + 1000, () -> {
-                if (life == thisLife && writing.contains(batch)) {
+            pendingWrites.add(batch);
+            int scheduledRun = processRun;
+            schedule(random.nextBelow(2 * syncNanos) + 1000, () -> {
+                if (processRun == scheduledRun && pendingWrites.contains(batch)) {
                     while (true) {
-                        PersistBatch first = writing.remove(0);
+                        PersistBatch first = pendingWrites.remove(0);
                         write(first);
                         if (first.endsRepair()) {
                             standing = Standing.WHOLE;
                         }
-                        first.afterwards().forEach(CoreCluster.this::send);
+                        first.messagesAfterSync().forEach(CoreCluster.this::send);
                         if (first.number() == batch.number()) {
                             break;
                         }
                     }
-                    input(() -> server.onPersisted(batch.number(), now));
+                    runStep(() -> server.onPersisted(batch.number(), now));
                 }
             });
         }
@@ -488,7 +488,7 @@ final class CoreCluster {
 
         @Override
         public void apply(long from, long to, List<Entry> entries) {
-            int thisLife = life;
+            int scheduledRun = processRun;
             List<Entry> toApply = new ArrayList<>(entries);
             if (entries.isEmpty()) {
                 toApply.addAll(log.subMap(from, true, to, true).values());
@@ -500,22 +500,22 @@ final class CoreCluster {
                     || log.get(to).term() != toApply.get(toApply.size() - 1).term()) {
                 throw new AssertionError("applied before durable: " + to);
             }
-            at(applyDelay(), () -> {
-                if (life == thisLife) {
+            schedule(nextApplyDelay(), () -> {
+                if (processRun == scheduledRun) {
                     for (Entry entry : toApply) {
                         if (entry.index() == appliedIndex + 1) {
                             applyOne(entry);
                         }
                     }
-                    input(() -> server.onApplied(Math.max(to, appliedIndex), now));
+                    runStep(() -> server.onApplied(Math.max(to, appliedIndex), now));
                 }
             });
         }
 
         private long lastApplyAt;
 
-        private long applyDelay() {
-            lastApplyAt = Math.max(lastApplyAt + 1, now + random.below(MILLIS));
+        private long nextApplyDelay() {
+            lastApplyAt = Math.max(lastApplyAt + 1, now + random.nextBelow(MILLIS));
             return lastApplyAt - now;
         }
 
@@ -533,37 +533,37 @@ final class CoreCluster {
 
         @Override
         public void readEntries(long peer, long from, long to, int maxBytes) {
-            int thisLife = life;
-            at(random.below(2 * MILLIS), () -> {
-                if (life == thisLife) {
+            int scheduledRun = processRun;
+            schedule(random.nextBelow(2 * MILLIS), () -> {
+                if (processRun == scheduledRun) {
                     List<Entry> read = new ArrayList<>(log.subMap(from, to).values());
                     boolean complete = !read.isEmpty() && read.get(0).index() == from;
-                    List<Entry> some = complete ? read.subList(0, Math.min(3, read.size())) : List.of();
-                    input(() -> server.onEntriesRead(peer, from, List.copyOf(some), now));
+                    List<Entry> batch = complete ? read.subList(0, Math.min(3, read.size())) : List.of();
+                    runStep(() -> server.onEntriesRead(peer, from, List.copyOf(batch), now));
                 }
             });
         }
 
         @Override
-        public void readReady(long readId, long index) {
+        public void onReadReady(long readId, long index) {
             reads.put(readId, index);
         }
 
         @Override
-        public void readRefused(long readId, Refusal refusal) {
-            refusedReads.put(readId, refusal);
+        public void onReadRejected(long readId, Refusal refusal) {
+            rejectedReads.put(readId, refusal);
         }
 
         @Override
-        public void proposalRefused(long source, long sequence, Refusal refusal) {
-            refusedProposals.put(sequence, refusal);
+        public void onProposalRejected(long source, long sequence, Refusal refusal) {
+            rejectedProposals.put(sequence, refusal);
         }
 
         @Override
-        public void snapshotNeeded(long peer, long atLeast) {
-            int thisLife = life;
-            at(MILLIS, () -> {
-                if (life == thisLife) {
+        public void requestSnapshot(long peer, long atLeast) {
+            int scheduledRun = processRun;
+            schedule(MILLIS, () -> {
+                if (processRun == scheduledRun) {
                     takeSnapshot();
                 }
             });
@@ -571,13 +571,13 @@ final class CoreCluster {
 
         @Override
         public void fetchSnapshot(long from, SnapshotMeta meta) {
-            int thisLife = life;
-            at(random.below(10 * MILLIS), () -> {
-                if (life == thisLife) {
-                    if (random.below(4) == 0) {
-                        input(() -> server.onSnapshotFailed(meta.id(), now));
+            int scheduledRun = processRun;
+            schedule(random.nextBelow(10 * MILLIS), () -> {
+                if (processRun == scheduledRun) {
+                    if (random.nextBelow(4) == 0) {
+                        runStep(() -> server.onSnapshotFailed(meta.id(), now));
                     } else {
-                        input(() -> server.onSnapshotReceived(meta, now));
+                        runStep(() -> server.onSnapshotReceived(meta, now));
                     }
                 }
             });
@@ -585,10 +585,10 @@ final class CoreCluster {
 
         @Override
         public void installSnapshot(SnapshotMeta meta) {
-            int thisLife = life;
+            int scheduledRun = processRun;
             pendingInstall = meta;
-            at(applyDelay(), () -> {
-                if (life == thisLife && meta.equals(pendingInstall)) {
+            schedule(nextApplyDelay(), () -> {
+                if (processRun == scheduledRun && meta.equals(pendingInstall)) {
                     pendingInstall = null;
                     List<Long> restored = Objects.requireNonNull(snapshots.get(meta.id()));
                     snapshot = meta;
@@ -597,34 +597,34 @@ final class CoreCluster {
                         state = new ArrayList<>(restored);
                         appliedIndex = meta.lastIncluded().index();
                     }
-                    input(() -> server.onSnapshotInstalled(meta, now));
+                    runStep(() -> server.onSnapshotInstalled(meta, now));
                 }
             });
         }
 
         @Override
-        public void repaired(String why) {
+        public void onRepairFinished(String reason) {
             if (standing != Standing.WHOLE) {
                 throw new AssertionError("the end of repair was reported before it was durable: member " + id);
             }
         }
 
         @Override
-        public void foundersAwaited(SortedSet<Long> silent) {
+        public void onBootstrapWaiting(SortedSet<Long> silent) {
             awaited = silent;
         }
 
         @Override
-        public void roleChanged(String role, long term, long leader, String why) {
-            roles.add(role + " " + term + " leader " + leader + ": " + why);
+        public void onRoleChanged(String role, long term, long leader, String reason) {
+            roles.add(role + " " + term + " leader " + leader + ": " + reason);
         }
 
         @Override
-        public void configurationChanged(Configuration configuration, EntryId at, boolean isCommitted) {}
+        public void onConfigurationChanged(Configuration configuration, EntryId at, boolean isCommitted) {}
 
         @Override
-        public void changeEnded(long changeId, Refusal refusal, String why) {
-            changes.put(changeId, refusal + " " + why);
+        public void onChangeFinished(long changeId, Refusal refusal, String reason) {
+            changes.put(changeId, refusal + " " + reason);
         }
 
         @Override

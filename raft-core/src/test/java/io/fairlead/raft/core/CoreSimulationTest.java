@@ -20,19 +20,19 @@ class CoreSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void a_group_is_safe_under_faults_and_live_after_them(long seed) {
+    void group_stays_safe_under_faults_and_makes_progress_afterward(long seed) {
         SplitMix choice = new SplitMix(seed ^ 0x5DEECE66DL);
-        int size = 1 + (int) choice.below(5);
+        int size = 1 + (int) choice.nextBelow(5);
         CoreCluster cluster = new CoreCluster(seed, size);
-        cluster.lossPercent = (int) choice.below(20);
-        cluster.repeatPercent = (int) choice.below(20);
-        cluster.maxDelayNanos = (1 + choice.below(60)) * CoreCluster.MILLIS;
+        cluster.lossPercent = (int) choice.nextBelow(20);
+        cluster.duplicatePercent = (int) choice.nextBelow(20);
+        cluster.maxDelayNanos = (1 + choice.nextBelow(60)) * CoreCluster.MILLIS;
         List<CoreCluster.Node> nodes = new ArrayList<>(cluster.nodes.values());
         long value = 0;
         long readId = 0;
         for (int round = 0; round < 60; round++) {
-            CoreCluster.Node node = nodes.get((int) choice.below(size));
-            switch ((int) choice.below(8)) {
+            CoreCluster.Node node = nodes.get((int) choice.nextBelow(size));
+            switch ((int) choice.nextBelow(8)) {
                 case 0 -> {
                     if (node.up) {
                         node.crash();
@@ -47,7 +47,7 @@ class CoreSimulationTest {
                 }
                 case 4 -> {
                     if (node.up) {
-                        node.input(() -> node.server.transferLeadership(1, 0, cluster.now));
+                        node.runStep(() -> node.server.transferLeadership(1, 0, cluster.now));
                     }
                 }
                 default -> {
@@ -57,17 +57,17 @@ class CoreSimulationTest {
                 }
             }
             for (CoreCluster.Node any : nodes) {
-                if (!any.up && choice.below(3) == 0) {
+                if (!any.up && choice.nextBelow(3) == 0) {
                     any.start();
                 }
                 for (int i = 0; i < 5 && any.up; i++) {
                     any.propose(++value);
                 }
             }
-            cluster.run(choice.below(200) * CoreCluster.MILLIS);
+            cluster.run(choice.nextBelow(200) * CoreCluster.MILLIS);
         }
 
-        CoreCluster.Node leader = cluster.recover();
+        CoreCluster.Node leader = cluster.endFaultsAndAwaitLeader();
         long last = ++value;
         leader.propose(last);
         leader.read(++readId);

@@ -1,7 +1,7 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Given.vote;
-import static io.fairlead.raft.core.Given.voteAnswer;
+import static io.fairlead.raft.core.Fixtures.requestVote;
+import static io.fairlead.raft.core.Fixtures.voteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.EntryId;
@@ -20,19 +20,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests campaigning, voting and pre-vote (§5.2, §5.4.1, dissertation §9.6). */
 class ElectionScenariosTest {
     @Test
-    void followerAsksAllOthersFirstAndKeepsItsTerm() {
-        Scene scene = Scene.of("""
+    void election_timeout_starts_a_pre_vote_without_changing_the_term() {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1: 1 1 3
                 2: 1 1
                 3: 1
                 """);
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
 
-        scene.timeout(1);
+        cluster.expireTimer(1);
 
-        assertThat(scene.role(1)).isEqualTo("PRE_CANDIDATE");
-        assertThat(scene.core(1).term()).isEqualTo(3);
-        assertThat(scene.sent(RequestPreVote.class))
+        assertThat(cluster.role(1)).isEqualTo("PRE_CANDIDATE");
+        assertThat(cluster.core(1).term()).isEqualTo(3);
+        assertThat(cluster.sentMessages(RequestPreVote.class))
                 .containsExactly(
                         new RequestPreVote(1, 2, 4, new EntryId(3, 3)), new RequestPreVote(1, 3, 4, new EntryId(3, 3)));
     }
@@ -46,226 +46,227 @@ class ElectionScenariosTest {
         "5, 2, LEADER",
         "5, 3, PRE_CANDIDATE"
     })
-    void winsIffAMajorityAnswers(int voters, int dead, String role) {
-        Scene scene = Scene.of(voters);
+    void candidate_wins_exactly_when_a_majority_responds(int voters, int dead, String role) {
+        ScriptedCluster cluster = ScriptedCluster.of(voters);
         for (int id = voters; id > voters - dead; id--) {
-            scene.crash(id);
+            cluster.crash(id);
         }
-        scene.timeout(1).settle();
+        cluster.expireTimer(1).runUntilIdle();
 
-        assertThat(scene.role(1)).isEqualTo(role);
-        assertThat(scene.core(1).term()).isEqualTo(role.equals("LEADER") ? 1 : 0);
-        assertThat(scene.actor(1).roles.contains("CANDIDATE in term 1: won the pre-vote"))
+        assertThat(cluster.role(1)).isEqualTo(role);
+        assertThat(cluster.core(1).term()).isEqualTo(role.equals("LEADER") ? 1 : 0);
+        assertThat(cluster.member(1).roles.contains("CANDIDATE in term 1: won the pre-vote"))
                 .isEqualTo(role.equals("LEADER"));
     }
 
     @Test
-    void theOnlyVoterStandsAtOnce() {
-        Scene alone = Scene.of(1);
-        alone.tick(1).settle();
+    void sole_voter_campaigns_immediately() {
+        ScriptedCluster alone = ScriptedCluster.of(1);
+        alone.tick(1).runUntilIdle();
         assertThat(alone.role(1)).isEqualTo("LEADER");
 
-        Scene three = Scene.of(3);
-        three.tick(1).settle();
+        ScriptedCluster three = ScriptedCluster.of(3);
+        three.tick(1).runUntilIdle();
         assertThat(three.role(1)).isEqualTo("FOLLOWER");
     }
 
     @Test
-    void candidateThatIsRefusedByAMajorityFollows() {
-        Scene scene = Scene.of(3).hold(RequestVote.class::isInstance);
-        scene.timeout(1).settle();
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+    void candidate_rejected_by_a_majority_becomes_a_follower() {
+        ScriptedCluster cluster = ScriptedCluster.of(3).holdMessages(RequestVote.class::isInstance);
+        cluster.expireTimer(1).runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
 
-        scene.deliver(new RequestVoteReply(2, 1, 1, Refusal.ALREADY_VOTED, 0));
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
-        scene.deliver(new RequestVoteReply(3, 1, 1, Refusal.ALREADY_VOTED, 0));
+        cluster.deliver(new RequestVoteReply(2, 1, 1, Refusal.ALREADY_VOTED, 0));
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
+        cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.ALREADY_VOTED, 0));
 
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
-        assertThat(scene.core(1).term()).isEqualTo(1);
-        assertThat(scene.core(1).leader()).isZero();
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
+        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.core(1).leader()).isZero();
     }
 
     @Test
-    void onlyVoterLeadsAsSoonAsItsVoteIsDurable() {
-        Scene scene = Scene.of(1);
-        scene.actor(1).diskHeld = true;
-        scene.timeout(1).settle();
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+    void sole_voter_becomes_leader_once_its_vote_is_durable() {
+        ScriptedCluster cluster = ScriptedCluster.of(1);
+        cluster.member(1).diskPaused = true;
+        cluster.expireTimer(1).runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
 
-        scene.actor(1).diskHeld = false;
-        scene.settle();
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-        assertThat(scene.log(1)).isEqualTo("1 |");
+        cluster.member(1).diskPaused = false;
+        cluster.runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        assertThat(cluster.formatLog(1)).isEqualTo("1 |");
     }
 
     @Test
-    void candidateAsksWhenItsOwnVoteIsDurable() {
-        Scene scene = Scene.of(3);
-        scene.actor(1).diskHeld = true;
-        scene.timeout(1).settle();
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
-        assertThat(scene.sent(RequestVote.class)).isEmpty();
+    void candidate_requests_votes_only_after_its_own_vote_is_durable() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        cluster.member(1).diskPaused = true;
+        cluster.expireTimer(1).runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
+        assertThat(cluster.sentMessages(RequestVote.class)).isEmpty();
 
         // The crash loses the new term, so votes for that term must not elect this member.
-        scene.restart(1).deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
-        scene.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
+        cluster.restart(1).deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
+        cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
     }
 
     @Test
-    void voteIsDurableBeforeItIsTold() {
-        Scene scene = Scene.of(3);
-        scene.actor(3).diskHeld = true;
-        scene.deliver(vote(1, 3, 1, 0, 0)).settle();
-        assertThat(scene.sent(RequestVoteReply.class)).isEmpty();
+    void vote_is_durable_before_the_response_is_sent() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        cluster.member(3).diskPaused = true;
+        cluster.deliver(voteRequest(1, 3, 1, 0, 0)).runUntilIdle();
+        assertThat(cluster.sentMessages(RequestVoteReply.class)).isEmpty();
 
-        scene.actor(3).diskHeld = false;
-        scene.settle();
-        assertThat(scene.sent(RequestVoteReply.class)).hasSize(1);
-        scene.restart(3);
-        assertThat(voteAnswer(scene, vote(2, 3, 1, 5, 5))).isEqualTo(Refusal.ALREADY_VOTED);
-        assertThat(voteAnswer(scene, vote(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        cluster.member(3).diskPaused = false;
+        cluster.runUntilIdle();
+        assertThat(cluster.sentMessages(RequestVoteReply.class)).hasSize(1);
+        cluster.restart(3);
+        assertThat(requestVote(cluster, voteRequest(2, 3, 1, 5, 5))).isEqualTo(Refusal.ALREADY_VOTED);
+        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
     }
 
     @Test
-    void ownVoteOfALostElectionDoesNotCount() {
-        Scene scene = Scene.of(3);
-        scene.actor(1).diskHeld = true;
-        scene.timeout(1).settle();
-        scene.deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
-        scene.deliver(new Heartbeat(3, 1, 2, 0, 0, 1));
+    void own_vote_that_is_synced_after_a_lost_election_is_ignored() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        cluster.member(1).diskPaused = true;
+        cluster.expireTimer(1).runUntilIdle();
+        cluster.deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
+        cluster.deliver(new Heartbeat(3, 1, 2, 0, 0, 1));
 
-        scene.actor(1).diskHeld = false;
-        scene.settle();
+        cluster.member(1).diskPaused = false;
+        cluster.runUntilIdle();
 
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
-        assertThat(scene.core(1).leader()).isEqualTo(3);
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
+        assertThat(cluster.core(1).leader()).isEqualTo(3);
     }
 
     @Test
-    void a_majority_of_the_others_waits_for_the_candidates_own_vote() {
-        Scene scene = Scene.of(3);
-        scene.actor(1).diskHeld = true;
-        scene.timeout(1).settle();
-        scene.deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
-        scene.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+    void candidate_with_a_majority_waits_until_its_own_vote_is_durable() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        cluster.member(1).diskPaused = true;
+        cluster.expireTimer(1).runUntilIdle();
+        cluster.deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
+        cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
 
-        scene.actor(1).diskHeld = false;
-        scene.settle();
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+        cluster.member(1).diskPaused = false;
+        cluster.runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
     @Test
-    void lateAnswersOfAnEarlierRoundChangeNothing() {
-        Scene scene = Scene.of(5)
-                .hold(m -> m instanceof RequestPreVoteReply && m.from() > 3)
+    void late_pre_vote_responses_do_not_affect_the_leader() {
+        ScriptedCluster cluster = ScriptedCluster.of(5)
+                .holdMessages(m -> m instanceof RequestPreVoteReply && m.from() > 3)
                 .elect(1);
-        long term = scene.core(1).term();
+        long term = cluster.core(1).term();
 
-        scene.heal().settle();
+        cluster.healNetwork().runUntilIdle();
 
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-        assertThat(scene.core(1).term()).isEqualTo(term);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        assertThat(cluster.core(1).term()).isEqualTo(term);
     }
 
     @Test
-    void grantsOfTheQuestionAreNoVotes() {
-        Scene scene =
-                Scene.of(5).hold(m -> m instanceof RequestVote || (m instanceof RequestPreVoteReply && m.from() > 3));
-        scene.timeout(1).settle();
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+    void granted_pre_votes_do_not_count_as_votes() {
+        ScriptedCluster cluster = ScriptedCluster.of(5)
+                .holdMessages(m -> m instanceof RequestVote || (m instanceof RequestPreVoteReply && m.from() > 3));
+        cluster.expireTimer(1).runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
 
-        scene.held.stream()
+        cluster.held.stream()
                 .filter(RequestPreVoteReply.class::isInstance)
                 .toList()
-                .forEach(scene::deliver);
+                .forEach(cluster::deliver);
 
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
     }
 
     @Test
-    void onlyTheFirstAnswerOfAVoterCounts() {
-        Scene scene = Scene.of(5).hold(RequestVote.class::isInstance);
-        scene.timeout(1).settle();
+    void only_the_first_response_of_each_voter_counts() {
+        ScriptedCluster cluster = ScriptedCluster.of(5).holdMessages(RequestVote.class::isInstance);
+        cluster.expireTimer(1).runUntilIdle();
         for (int i = 0; i < 3; i++) {
-            scene.deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
+            cluster.deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
         }
-        scene.deliver(new RequestVoteReply(3, 1, 1, Refusal.ALREADY_VOTED, 4));
-        scene.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+        cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.ALREADY_VOTED, 4));
+        cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
 
-        scene.deliver(new RequestVoteReply(4, 1, 1, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+        cluster.deliver(new RequestVoteReply(4, 1, 1, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
     @Test
-    void candidateWithoutAnswersAsksAgainFirst() {
-        Scene scene = Scene.of(3).drop(RequestVoteReply.class::isInstance);
-        scene.timeout(1).settle();
-        assertThat(scene.core(1).term()).isEqualTo(1);
+    void timed_out_candidate_returns_to_pre_vote_without_raising_its_term() {
+        ScriptedCluster cluster = ScriptedCluster.of(3).dropMessages(RequestVoteReply.class::isInstance);
+        cluster.expireTimer(1).runUntilIdle();
+        assertThat(cluster.core(1).term()).isEqualTo(1);
 
-        scene.isolate(1).timeout(1).settle().timeout(1).settle();
-        assertThat(scene.role(1)).isEqualTo("PRE_CANDIDATE");
-        assertThat(scene.core(1).term()).isEqualTo(1);
+        cluster.isolate(1).expireTimer(1).runUntilIdle().expireTimer(1).runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("PRE_CANDIDATE");
+        assertThat(cluster.core(1).term()).isEqualTo(1);
     }
 
     @Test
-    void leadersInTurn() {
-        Scene scene = Scene.of(3);
+    void each_member_can_be_elected_in_turn() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
         for (long id : new long[] {1, 2, 3, 1}) {
-            scene.elect(id);
+            cluster.elect(id);
             for (long other = 1; other <= 3; other++) {
-                assertThat(scene.core(other).leader()).isEqualTo(id);
+                assertThat(cluster.core(other).leader()).isEqualTo(id);
             }
         }
     }
 
     @Test
-    void newerUncommittedEntryOfAMinorityIsOverwritten() {
-        Scene scene = Scene.of("""
+    void newer_uncommitted_entry_of_a_minority_is_overwritten() {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1 term=1: 1
                 2 term=1: 1
                 3 term=2: 2
                 4 term=2 vote=3:
                 5 term=2 vote=3:
                 """);
-        scene.timeout(1).settle(); // Member 1 learns of term 2 from the rejections.
-        assertThat(scene.core(1).term()).isEqualTo(2);
-        scene.elect(1).elapse(Scene.HEARTBEAT);
+        cluster.expireTimer(1).runUntilIdle(); // Member 1 learns of term 2 from the rejections.
+        assertThat(cluster.core(1).term()).isEqualTo(2);
+        cluster.elect(1).runFor(ScriptedCluster.HEARTBEAT);
 
         for (long id = 1; id <= 5; id++) {
-            assertThat(scene.log(id)).isEqualTo("1 3 |");
+            assertThat(cluster.formatLog(id)).isEqualTo("1 3 |");
         }
     }
 
     @Test
-    void cutOffMemberDisturbsNobodyWhenItIsBack() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).elapse(5 * Scene.E);
-        long term = scene.core(1).term();
+    void reconnected_member_does_not_disrupt_the_leader() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).runFor(5 * ScriptedCluster.TIMEOUT);
+        long term = cluster.core(1).term();
 
-        scene.heal().timeout(3).elapse(2 * Scene.E);
+        cluster.healNetwork().expireTimer(3).runFor(2 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-        assertThat(scene.core(3).term()).isEqualTo(term);
-        assertThat(scene.log(3)).isEqualTo(scene.log(1));
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        assertThat(cluster.core(3).term()).isEqualTo(term);
+        assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(1));
     }
 
     @Test
-    void splitVoteIsResolvedByALaterRound() {
-        Scene scene = Scene.of("""
+    void split_vote_is_resolved_by_a_later_round() {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1 term=1:
                 2 term=1:
                 3 term=1:
                 """).crash(1);
-        scene.hold(RequestVote.class::isInstance);
-        scene.timeout(2).timeout(3).settle();
-        assertThat(scene.core(2).term()).isEqualTo(2);
-        assertThat(scene.core(3).term()).isEqualTo(2);
-        assertThat(scene.leader()).isZero();
+        cluster.holdMessages(RequestVote.class::isInstance);
+        cluster.expireTimer(2).expireTimer(3).runUntilIdle();
+        assertThat(cluster.core(2).term()).isEqualTo(2);
+        assertThat(cluster.core(3).term()).isEqualTo(2);
+        assertThat(cluster.leader()).isZero();
 
-        scene.heal().elapse(6 * Scene.E);
-        assertThat(scene.leader()).isNotZero();
+        cluster.healNetwork().runFor(6 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.leader()).isNotZero();
     }
 
     /** Tests the up-to-date check of §5.4.1. The voter's last entry has term 2 and index 2. */
@@ -275,218 +276,225 @@ class ElectionScenariosTest {
         "2, 1, LOG_BEHIND", "2, 2, NONE", "2, 3, NONE",
         "3, 1, NONE", "3, 2, NONE", "3, 3, NONE"
     })
-    void voteNeedsALogThatIsUpToDate(long lastTerm, long lastIndex, Refusal expected) {
-        Scene scene = Scene.of("""
+    void vote_needs_a_log_that_is_up_to_date(long lastTerm, long lastIndex, Refusal expected) {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1 term=2:
                 2 term=2: 1 2
                 3 term=2: 1 2
                 """);
-        assertThat(voteAnswer(scene, vote(1, 2, 4, lastTerm, lastIndex))).isEqualTo(expected);
-        RequestPreVote question = new RequestPreVote(1, 3, 4, new EntryId(lastTerm, lastIndex));
-        assertThat(voteAnswer(scene, question)).as("pre-vote result").isEqualTo(expected);
-        assertThat(scene.core(3).term())
+        assertThat(requestVote(cluster, voteRequest(1, 2, 4, lastTerm, lastIndex)))
+                .isEqualTo(expected);
+        RequestPreVote preVote = new RequestPreVote(1, 3, 4, new EntryId(lastTerm, lastIndex));
+        assertThat(requestVote(cluster, preVote)).as("pre-vote result").isEqualTo(expected);
+        assertThat(cluster.core(3).term())
                 .as("a pre-vote does not change the term")
                 .isEqualTo(2);
-        assertThat(scene.core(3).votedFor()).isZero();
+        assertThat(cluster.core(3).votedFor()).isZero();
     }
 
     @Test
-    void oneVoteATerm() {
-        Scene scene = Scene.of(3);
-        assertThat(voteAnswer(scene, vote(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(voteAnswer(scene, vote(2, 3, 1, 0, 0))).isEqualTo(Refusal.ALREADY_VOTED);
-        assertThat(voteAnswer(scene, vote(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(voteAnswer(scene, vote(2, 3, 2, 0, 0))).isEqualTo(Refusal.NONE);
+    void member_votes_for_only_one_candidate_per_term() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(requestVote(cluster, voteRequest(2, 3, 1, 0, 0))).isEqualTo(Refusal.ALREADY_VOTED);
+        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(requestVote(cluster, voteRequest(2, 3, 2, 0, 0))).isEqualTo(Refusal.NONE);
     }
 
     @Test
-    void whoFollowsALeaderElectsNobodyElseInItsTerm() {
-        Scene scene = Scene.of(5).hold(m -> m instanceof RequestVote && m.to() == 5);
-        scene.elect(1).elapse(Scene.HEARTBEAT);
-        assertThat(scene.core(5).votedFor()).isZero();
-        assertThat(scene.core(5).leader()).isEqualTo(1);
+    void follower_rejects_vote_requests_for_the_term_of_its_leader() {
+        ScriptedCluster cluster = ScriptedCluster.of(5).holdMessages(m -> m instanceof RequestVote && m.to() == 5);
+        cluster.elect(1).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(5).votedFor()).isZero();
+        assertThat(cluster.core(5).leader()).isEqualTo(1);
 
-        scene.pass(3 * Scene.E);
-        assertThat(voteAnswer(scene, vote(4, 5, 1, 1, 1))).isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(scene.core(5).votedFor()).isZero();
+        cluster.advanceClock(3 * ScriptedCluster.TIMEOUT);
+        assertThat(requestVote(cluster, voteRequest(4, 5, 1, 1, 1))).isEqualTo(Refusal.LEADER_ALIVE);
+        assertThat(cluster.core(5).votedFor()).isZero();
     }
 
     @Test
-    void votesOfAnEarlierTermElectNobody() {
-        Scene scene = Scene.of(3).isolate(1);
-        scene.deliver(new TimeoutNow(2, 1, 0))
-                .settle()
+    void votes_from_an_earlier_term_are_ignored() {
+        ScriptedCluster cluster = ScriptedCluster.of(3).isolate(1);
+        cluster.deliver(new TimeoutNow(2, 1, 0))
+                .runUntilIdle()
                 .deliver(new TimeoutNow(2, 1, 1))
-                .settle();
-        assertThat(scene.core(1).term()).isEqualTo(2);
+                .runUntilIdle();
+        assertThat(cluster.core(1).term()).isEqualTo(2);
 
-        scene.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
-        scene.deliver(new RequestVoteReply(3, 1, 2, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+        cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
+        cluster.deliver(new RequestVoteReply(3, 1, 2, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
     @Test
-    void refusalOfALaterTermEndsTheCampaign() {
-        Scene scene = Scene.of(5).isolate(1);
-        scene.deliver(new TimeoutNow(2, 1, 0)).settle();
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+    void rejection_with_a_higher_term_ends_the_campaign() {
+        ScriptedCluster cluster = ScriptedCluster.of(5).isolate(1);
+        cluster.deliver(new TimeoutNow(2, 1, 0)).runUntilIdle();
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
 
-        scene.deliver(new RequestVoteReply(3, 1, 7, Refusal.STALE_TERM, 0));
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
-        assertThat(scene.core(1).term()).isEqualTo(7);
+        cluster.deliver(new RequestVoteReply(3, 1, 7, Refusal.STALE_TERM, 0));
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
+        assertThat(cluster.core(1).term()).isEqualTo(7);
     }
 
     @Test
-    void answersAboutAnotherTermDoNotCount() {
-        Scene scene =
-                Scene.of("1 term=3: 3\n2 term=3: 3\n3 term=3: 3").isolate(1).timeout(1);
-        scene.deliver(new RequestPreVoteReply(2, 1, 3, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("PRE_CANDIDATE");
+    void pre_votes_granted_for_another_term_are_ignored() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=3: 3\n2 term=3: 3\n3 term=3: 3")
+                .isolate(1)
+                .expireTimer(1);
+        cluster.deliver(new RequestPreVoteReply(2, 1, 3, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("PRE_CANDIDATE");
 
-        scene.deliver(new RequestPreVoteReply(2, 1, 4, Refusal.NONE, 0));
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
+        cluster.deliver(new RequestPreVoteReply(2, 1, 4, Refusal.NONE, 0));
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
     }
 
     @Test
-    void onlyWhoHasTheVoteIsPromisedItAgain() {
-        Scene scene = Scene.of(3);
-        assertThat(voteAnswer(scene, vote(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(voteAnswer(scene, new RequestPreVote(2, 3, 1, EntryId.ZERO))).isEqualTo(Refusal.STALE_TERM);
-        assertThat(voteAnswer(scene, new RequestPreVote(1, 3, 1, EntryId.ZERO))).isEqualTo(Refusal.NONE);
+    void pre_vote_for_the_current_term_is_granted_only_to_the_candidate_voted_for() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(requestVote(cluster, new RequestPreVote(2, 3, 1, EntryId.ZERO)))
+                .isEqualTo(Refusal.STALE_TERM);
+        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 1, EntryId.ZERO)))
+                .isEqualTo(Refusal.NONE);
     }
 
     @Test
-    void a_vote_that_was_given_says_nothing_about_earlier_terms() {
-        Scene scene = Scene.of(3);
-        assertThat(voteAnswer(scene, vote(1, 3, 5, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(voteAnswer(scene, new RequestPreVote(1, 3, 4, EntryId.ZERO))).isEqualTo(Refusal.STALE_TERM);
+    void pre_vote_for_an_earlier_term_is_rejected_even_for_the_candidate_voted_for() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        assertThat(requestVote(cluster, voteRequest(1, 3, 5, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 4, EntryId.ZERO)))
+                .isEqualTo(Refusal.STALE_TERM);
     }
 
     /** Voters with a live leader reject a candidate without adopting its term. */
     @Test
-    void a_majority_that_keeps_its_leader_ends_a_campaign_of_a_later_term() {
-        Scene scene = Scene.of("1 term=4:\n2 term=4:\n3 term=4:").isolate(1);
-        scene.deliver(new TimeoutNow(2, 1, 4)).settle();
-        assertThat(scene.core(1).term()).isEqualTo(5);
+    void rejections_with_a_lower_term_from_a_majority_end_the_campaign() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1 term=4:\n2 term=4:\n3 term=4:").isolate(1);
+        cluster.deliver(new TimeoutNow(2, 1, 4)).runUntilIdle();
+        assertThat(cluster.core(1).term()).isEqualTo(5);
 
-        scene.deliver(new RequestVoteReply(2, 1, 4, Refusal.LEADER_ALIVE, 3));
-        scene.deliver(new RequestVoteReply(3, 1, 4, Refusal.LEADER_ALIVE, 3));
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
+        cluster.deliver(new RequestVoteReply(2, 1, 4, Refusal.LEADER_ALIVE, 3));
+        cluster.deliver(new RequestVoteReply(3, 1, 4, Refusal.LEADER_ALIVE, 3));
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"FOLLOWER", "PRE_CANDIDATE", "CANDIDATE", "LEARNER"})
-    void votesInAnyRole(String role) {
-        Scene scene = role.equals("LEARNER") ? Scene.of("1:\n2:\n3 learner:") : Scene.of(3);
-        scene.isolate(3);
+    void member_grants_votes_in_every_non_leader_role(String role) {
+        ScriptedCluster cluster =
+                role.equals("LEARNER") ? ScriptedCluster.of("1:\n2:\n3 learner:") : ScriptedCluster.of(3);
+        cluster.isolate(3);
         if (role.equals("PRE_CANDIDATE")) {
-            scene.timeout(3).settle();
+            cluster.expireTimer(3).runUntilIdle();
         } else if (role.equals("CANDIDATE")) {
-            scene.deliver(new TimeoutNow(1, 3, 0)).settle();
+            cluster.deliver(new TimeoutNow(1, 3, 0)).runUntilIdle();
         }
-        assertThat(scene.role(3)).isEqualTo(role);
-        long term = scene.core(3).term();
+        assertThat(cluster.role(3)).isEqualTo(role);
+        long term = cluster.core(3).term();
 
-        assertThat(voteAnswer(scene, new RequestPreVote(1, 3, term + 1, new EntryId(9, 9))))
+        assertThat(requestVote(cluster, new RequestPreVote(1, 3, term + 1, new EntryId(9, 9))))
                 .isEqualTo(Refusal.NONE);
-        assertThat(scene.role(3)).isEqualTo(role);
-        assertThat(scene.core(3).term()).isEqualTo(term);
+        assertThat(cluster.role(3)).isEqualTo(role);
+        assertThat(cluster.core(3).term()).isEqualTo(term);
 
-        assertThat(voteAnswer(scene, vote(1, 3, term + 1, 9, 9))).isEqualTo(Refusal.NONE);
-        assertThat(scene.core(3).term()).isEqualTo(term + 1);
-        assertThat(scene.core(3).votedFor()).isEqualTo(1);
+        assertThat(requestVote(cluster, voteRequest(1, 3, term + 1, 9, 9))).isEqualTo(Refusal.NONE);
+        assertThat(cluster.core(3).term()).isEqualTo(term + 1);
+        assertThat(cluster.core(3).votedFor()).isEqualTo(1);
     }
 
     @Test
-    void lowerTermsAreToldTheTerm() {
-        Scene scene = Scene.of("""
+    void stale_vote_request_is_rejected_with_the_current_term() {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1 term=5: 5
                 2 term=3: 3
                 """);
-        assertThat(voteAnswer(scene, new RequestPreVote(2, 1, 4, new EntryId(3, 1))))
+        assertThat(requestVote(cluster, new RequestPreVote(2, 1, 4, new EntryId(3, 1))))
                 .isEqualTo(Refusal.STALE_TERM);
-        assertThat(scene.core(2).term())
+        assertThat(cluster.core(2).term())
                 .as("the requester adopts the higher term")
                 .isEqualTo(5);
-        assertThat(voteAnswer(scene, vote(2, 1, 4, 3, 1))).isEqualTo(Refusal.STALE_TERM);
+        assertThat(requestVote(cluster, voteRequest(2, 1, 4, 3, 1))).isEqualTo(Refusal.STALE_TERM);
     }
 
     @Test
-    void memberOfAnOldTermHelpsToElect() {
-        Scene scene = Scene.of("""
+    void member_with_a_stale_term_helps_to_elect_a_new_leader() {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1 term=7: 1 5
                 2 term=7: 1 5
                 3 term=2: 1
                 """).crash(1);
 
-        scene.elapse(6 * Scene.E);
+        cluster.runFor(6 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.leader()).isEqualTo(2);
-        assertThat(scene.log(3)).isEqualTo(scene.log(2));
+        assertThat(cluster.leader()).isEqualTo(2);
+        assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(2));
     }
 
     @Test
-    void highTermWithAnOldLogDoesNotBlockThoseWithNewerLogs() {
-        Scene scene = Scene.of("""
+    void member_with_a_high_term_and_a_stale_log_does_not_block_elections() {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1 term=2: 1 2 2
                 2 term=2: 1 2 2
                 3 term=7: 1
                 """).crash(1);
-        scene.elapse(10 * Scene.E);
+        cluster.runFor(10 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.leader()).isEqualTo(2);
-        assertThat(scene.core(2).term()).isGreaterThanOrEqualTo(8);
+        assertThat(cluster.leader()).isEqualTo(2);
+        assertThat(cluster.core(2).term()).isGreaterThanOrEqualTo(8);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"learner", "outside"})
-    void whoHasNoVoteDoesNotStand(String part) {
-        Scene scene = Scene.of("1:\n2:\n3 " + part + ":");
-        scene.pass(10 * Scene.E).tick(3);
-        scene.deliver(new TimeoutNow(1, 3, 0)).settle();
+    void non_voter_never_campaigns(String part) {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3 " + part + ":");
+        cluster.advanceClock(10 * ScriptedCluster.TIMEOUT).tick(3);
+        cluster.deliver(new TimeoutNow(1, 3, 0)).runUntilIdle();
 
-        assertThat(scene.role(3)).isIn("LEARNER", "FOLLOWER");
-        assertThat(scene.sent).noneMatch(m -> m.from() == 3);
-        assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.role(3)).isIn("LEARNER", "FOLLOWER");
+        assertThat(cluster.sent).noneMatch(m -> m.from() == 3);
+        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void leaderDoesNotStand() {
-        Scene scene = Scene.led(3);
-        scene.deliver(new TimeoutNow(2, 1, 1)).settle();
-        assertThat(scene.core(1).term()).isEqualTo(1);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+    void leader_ignores_a_timeout_now_message() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.deliver(new TimeoutNow(2, 1, 1)).runUntilIdle();
+        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
     /** The snapshot may change the member's configuration. */
     @Test
-    void nobodyStandsWhileASnapshotComesIn() {
-        Scene scene = Scene.of(3).crash(3).elect(1);
-        scene.actor(1).compact(1);
-        scene.restart(3);
-        scene.actor(3).snapshotsHeld = true;
-        scene.elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.actor(3).fetching).hasSize(1);
+    void member_does_not_campaign_while_receiving_a_snapshot() {
+        ScriptedCluster cluster = ScriptedCluster.of(3).crash(3).elect(1);
+        cluster.member(1).compact(1);
+        cluster.restart(3);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(3).fetching).hasSize(1);
 
-        scene.isolate(3).timeout(3).timeout(3).settle();
-        assertThat(scene.role(3)).isEqualTo("FOLLOWER");
+        cluster.isolate(3).expireTimer(3).expireTimer(3).runUntilIdle();
+        assertThat(cluster.role(3)).isEqualTo("FOLLOWER");
     }
 
     /** The voter may not have received the configuration that adds the candidate. */
     @Test
-    void a_candidate_with_a_log_need_not_be_known_to_its_voters() {
-        Scene scene = Scene.of("1: 1\n2: 1\n3: 1\n4 outside: 1");
-        assertThat(voteAnswer(scene, new RequestPreVote(4, 2, 2, new EntryId(1, 2))))
+    void unknown_candidate_with_log_entries_can_get_votes() {
+        ScriptedCluster cluster = ScriptedCluster.of("1: 1\n2: 1\n3: 1\n4 outside: 1");
+        assertThat(requestVote(cluster, new RequestPreVote(4, 2, 2, new EntryId(1, 2))))
                 .isEqualTo(Refusal.NONE);
-        assertThat(voteAnswer(scene, vote(4, 2, 2, 1, 2))).isEqualTo(Refusal.NONE);
+        assertThat(requestVote(cluster, voteRequest(4, 2, 2, 1, 2))).isEqualTo(Refusal.NONE);
     }
 
     @Test
-    void strangerFollowsAndVotes() {
-        Scene scene = Scene.of("1:\n2:\n3 outside:");
-        assertThat(voteAnswer(scene, vote(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
-        scene.deliver(new Heartbeat(2, 3, 2, 0, 0, 1)).settle();
-        assertThat(scene.core(3).leader()).isEqualTo(2);
+    void member_without_a_configuration_votes_and_follows_a_leader() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3 outside:");
+        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        cluster.deliver(new Heartbeat(2, 3, 2, 0, 0, 1)).runUntilIdle();
+        assertThat(cluster.core(3).leader()).isEqualTo(2);
     }
 }

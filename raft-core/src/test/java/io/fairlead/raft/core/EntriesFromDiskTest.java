@@ -11,105 +11,115 @@ import org.junit.jupiter.api.Test;
 /** Tests how a leader handles entries that it has read from disk for a lagging follower. */
 class EntriesFromDiskTest {
     /** Member 3 is missing entries 2 to 4. */
-    private final Scene scene =
-            Scene.led(3).isolate(3).propose(1).propose(1).propose(1).settle().forget();
+    private final ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+            .isolate(3)
+            .propose(1)
+            .propose(1)
+            .propose(1)
+            .runUntilIdle()
+            .clearSentMessages();
 
-    private final Progress progress = scene.actor(1).progressOf(3);
+    private final Progress progress = cluster.member(1).progressOf(3);
 
-    private void read(long from, List<Entry> entries) {
-        scene.actor(1).input(core -> core.onEntriesRead(3, from, entries, scene.now()));
+    private void completeDiskRead(long from, List<Entry> entries) {
+        cluster.member(1).runStep(core -> core.onEntriesRead(3, from, entries, cluster.now()));
     }
 
-    private List<Entry> entries(long from, long to) {
-        return List.copyOf(scene.actor(1).disk.subMap(from, true, to, true).values());
+    private List<Entry> entriesOnDisk(long from, long to) {
+        return List.copyOf(cluster.member(1).disk.subMap(from, true, to, true).values());
     }
 
-    private void waitsFrom(long next) {
+    private void startDiskReadAt(long next) {
         progress.becomeProbe();
-        progress.lost(next - 1);
-        progress.reading = true;
+        progress.onEntriesLost(next - 1);
+        progress.diskReadPending = true;
     }
 
     @Test
-    void they_are_sent_if_the_follower_still_wants_them() {
-        waitsFrom(2);
-        read(2, entries(2, 3));
-        assertThat(scene.sent(AppendEntries.class, 3))
+    void entries_read_from_disk_are_sent_if_the_follower_still_needs_them() {
+        startDiskReadAt(2);
+        completeDiskRead(2, entriesOnDisk(2, 3));
+        assertThat(cluster.sentMessages(AppendEntries.class, 3))
                 .singleElement()
-                .satisfies(message -> assertThat(message.entries()).isEqualTo(entries(2, 3)));
+                .satisfies(message -> assertThat(message.entries()).isEqualTo(entriesOnDisk(2, 3)));
     }
 
     @Test
-    void they_are_not_sent_if_nobody_asked_or_others_are_wanted_by_now() {
-        read(2, entries(2, 3));
-        assertThat(scene.sent(AppendEntries.class, 3)).isEmpty();
+    void unrequested_or_outdated_disk_read_is_not_sent() {
+        completeDiskRead(2, entriesOnDisk(2, 3));
+        assertThat(cluster.sentMessages(AppendEntries.class, 3)).isEmpty();
 
-        waitsFrom(3);
-        read(2, entries(2, 3));
-        assertThat(scene.sent(AppendEntries.class, 3))
+        startDiskReadAt(3);
+        completeDiskRead(2, entriesOnDisk(2, 3));
+        assertThat(cluster.sentMessages(AppendEntries.class, 3))
                 .allSatisfy(message -> assertThat(message.prev().index()).isEqualTo(2));
     }
 
     /** During the disk read, the leader is deposed, its entries are overwritten (§5.3), and it is elected again. */
     @Test
-    void they_are_not_sent_if_others_stand_there_by_now() {
-        scene.heal().isolate(1).propose(1).settle();
-        List<Entry> overwritten = entries(5, 5);
-        scene.elect(2).heal().elapse(Scene.E).elect(1).elapse(Scene.HEARTBEAT).forget();
-        assertThat(scene.log(1)).isEqualTo("1 1 1 1 2 3 |");
+    void entries_overwritten_during_a_disk_read_are_not_sent() {
+        cluster.healNetwork().isolate(1).propose(1).runUntilIdle();
+        List<Entry> overwritten = entriesOnDisk(5, 5);
+        cluster.elect(2)
+                .healNetwork()
+                .runFor(ScriptedCluster.TIMEOUT)
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT)
+                .clearSentMessages();
+        assertThat(cluster.formatLog(1)).isEqualTo("1 1 1 1 2 3 |");
 
-        Progress now = scene.actor(1).progressOf(3);
-        now.lost(4);
-        now.reading = true;
-        read(5, overwritten);
-        assertThat(scene.sent(AppendEntries.class, 3))
+        Progress newProgress = cluster.member(1).progressOf(3);
+        newProgress.onEntriesLost(4);
+        newProgress.diskReadPending = true;
+        completeDiskRead(5, overwritten);
+        assertThat(cluster.sentMessages(AppendEntries.class, 3))
                 .allSatisfy(message -> assertThat(message.entries()).doesNotContainAnyElementsOf(overwritten));
     }
 
     /** The consistency check needs the term of the preceding entry (§5.3). */
     @Test
-    void they_are_not_sent_if_what_stands_before_them_is_gone() {
-        List<Entry> read = entries(2, 4);
-        waitsFrom(2);
-        scene.actor(1).compact(3);
-        read(2, read);
-        assertThat(scene.sent(AppendEntries.class, 3)).isEmpty();
+    void entries_read_from_disk_are_not_sent_if_the_preceding_entry_was_compacted() {
+        List<Entry> read = entriesOnDisk(2, 4);
+        startDiskReadAt(2);
+        cluster.member(1).compact(3);
+        completeDiskRead(2, read);
+        assertThat(cluster.sentMessages(AppendEntries.class, 3)).isEmpty();
     }
 
     @Test
-    void they_are_not_sent_to_one_who_takes_in_a_snapshot_by_now_or_has_left() {
-        waitsFrom(2);
-        progress.becomeSnapshot(4, scene.now());
-        read(2, entries(2, 3));
-        assertThat(scene.sent(AppendEntries.class, 3)).isEmpty();
+    void entries_read_from_disk_are_not_sent_during_a_snapshot_or_to_an_unknown_peer() {
+        startDiskReadAt(2);
+        progress.becomeSnapshot(4, cluster.now());
+        completeDiskRead(2, entriesOnDisk(2, 3));
+        assertThat(cluster.sentMessages(AppendEntries.class, 3)).isEmpty();
 
-        scene.actor(1).input(core -> core.onEntriesRead(9, 2, entries(2, 3), scene.now()));
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+        cluster.member(1).runStep(core -> core.onEntriesRead(9, 2, entriesOnDisk(2, 3), cluster.now()));
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
     /** Without the pause, a failing disk would be read again in every step. */
     @Test
-    void if_there_are_none_nothing_more_is_read_before_the_follower_has_answered() {
+    void empty_disk_read_pauses_replication_until_the_follower_responds() {
         progress.becomeReplicate();
-        progress.reading = true;
-        read(progress.nextIndex(), List.of());
+        progress.diskReadPending = true;
+        completeDiskRead(progress.nextIndex(), List.of());
         assertThat(progress.state()).isEqualTo(Progress.State.PROBE);
         assertThat(progress.maySend()).isFalse();
     }
 
     /** A single empty read may only mean that the log was compacted at that time. */
     @Test
-    void if_there_are_none_twice_the_follower_needs_a_snapshot() {
-        scene.heal();
-        waitsFrom(2);
-        read(2, List.of());
-        assertThat(progress.unreadable).isZero();
+    void second_empty_disk_read_makes_the_leader_send_a_snapshot() {
+        cluster.healNetwork();
+        startDiskReadAt(2);
+        completeDiskRead(2, List.of());
+        assertThat(progress.unreadableIndex).isZero();
         assertThat(progress.maySend()).as("before the follower responds").isFalse();
 
-        progress.reading = true;
-        read(2, List.of());
-        assertThat(progress.unreadable).isEqualTo(2);
-        scene.elapse(4 * Scene.HEARTBEAT);
-        assertThat(scene.sent(InstallSnapshot.class, 3)).isNotEmpty();
+        progress.diskReadPending = true;
+        completeDiskRead(2, List.of());
+        assertThat(progress.unreadableIndex).isEqualTo(2);
+        cluster.runFor(4 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class, 3)).isNotEmpty();
     }
 }

@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Given.limits;
+import static io.fairlead.raft.core.Fixtures.withLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntries;
@@ -21,125 +21,132 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the limits on in-flight, uncommitted and cached entries. */
 class FlowControlScenariosTest {
     @Test
-    void probesOneAtATime() {
-        Scene scene =
-                Scene.of(2).drop(AppendEntriesReply.class::isInstance).elect(1).forget();
-        scene.propose(1).propose(1).propose(1);
-        assertThat(scene.sent(AppendEntries.class)).isEmpty();
+    void leader_sends_only_one_probe_at_a_time() {
+        ScriptedCluster cluster = ScriptedCluster.of(2)
+                .dropMessages(AppendEntriesReply.class::isInstance)
+                .elect(1)
+                .clearSentMessages();
+        cluster.propose(1).propose(1).propose(1);
+        assertThat(cluster.sentMessages(AppendEntries.class)).isEmpty();
 
-        scene.elapse(3 * Scene.HEARTBEAT);
-        assertThat(scene.sent(AppendEntries.class))
+        cluster.runFor(3 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.sentMessages(AppendEntries.class))
                 .as("one probe per heartbeat response")
-                .hasSameSizeAs(scene.sent(HeartbeatReply.class));
+                .hasSameSizeAs(cluster.sentMessages(HeartbeatReply.class));
     }
 
     @Test
-    void sendsAheadToAPeerThatFollows() {
-        Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance).forget();
-        scene.propose(1).propose(1).propose(1);
-        assertThat(scene.sent(AppendEntries.class, 2)).hasSize(3);
-        assertThat(scene.actor(1).progressOf(2).nextIndex()).isEqualTo(5);
+    void leader_pipelines_appends_to_a_follower_with_a_matching_log() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .dropMessages(AppendEntriesReply.class::isInstance)
+                .clearSentMessages();
+        cluster.propose(1).propose(1).propose(1);
+        assertThat(cluster.sentMessages(AppendEntries.class, 2)).hasSize(3);
+        assertThat(cluster.member(1).progressOf(2).nextIndex()).isEqualTo(5);
     }
 
     @Test
-    void windowIsFullByBytes() {
-        Scene scene =
-                Scene.of("1:\n2:", limits(500, 100, 1000, 1 << 20)).elect(1).elapse(Scene.HEARTBEAT);
-        scene.drop(AppendEntriesReply.class::isInstance).forget();
+    void in_flight_byte_limit_is_exceeded_by_at_most_one_message() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withLimits(500, 100, 1000, 1 << 20))
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.dropMessages(AppendEntriesReply.class::isInstance).clearSentMessages();
         for (int i = 0; i < 10; i++) {
-            scene.propose(1, 359); // The entry takes 400 bytes, including its header.
+            cluster.propose(1, 359); // The entry takes 400 bytes, including its header.
         }
-        assertThat(scene.sent(AppendEntries.class)).hasSize(3);
+        assertThat(cluster.sentMessages(AppendEntries.class)).hasSize(3);
     }
 
     @Test
-    void batchesFormWhileTheWindowIsFull() {
-        Scene scene = Scene.of("1:\n2:", limits(1 << 16, 4, 1 << 20, 1 << 20))
+    void entries_are_batched_while_the_in_flight_window_is_full() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withLimits(1 << 16, 4, 1 << 20, 1 << 20))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
-        scene.hold(AppendEntriesReply.class::isInstance).forget();
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.holdMessages(AppendEntriesReply.class::isInstance).clearSentMessages();
         for (int i = 0; i < 50; i++) {
-            scene.propose(1).settle();
+            cluster.propose(1).runUntilIdle();
         }
-        assertThat(scene.sent(AppendEntries.class)).hasSize(4);
+        assertThat(cluster.sentMessages(AppendEntries.class)).hasSize(4);
 
-        scene.heal().settle();
-        assertThat(scene.sent(AppendEntries.class)).hasSizeLessThanOrEqualTo(6);
-        assertThat(scene.log(2)).isEqualTo(scene.log(1)).endsWith("|");
+        cluster.healNetwork().runUntilIdle();
+        assertThat(cluster.sentMessages(AppendEntries.class)).hasSizeLessThanOrEqualTo(6);
+        assertThat(cluster.formatLog(2)).isEqualTo(cluster.formatLog(1)).endsWith("|");
     }
 
     @Test
-    void slowFollowerDoesNotEvictWhatOthersNeed() {
-        Scene scene = Scene.of(
+    void lagging_follower_is_served_from_disk_and_the_others_from_the_cache() {
+        ScriptedCluster cluster = ScriptedCluster.of(
                         "1:\n2:\n3:",
-                        s -> withLogCache(limits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
+                        s -> withLogCache(withLimits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
-        scene.cut(1, 3);
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.cutLink(1, 3);
         for (int i = 0; i < 200; i++) {
-            scene.propose(1, 100).settle();
+            cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(inMemory(scene.core(1))).isBetween(20L, 40L);
+        assertThat(cachedEntryCount(cluster.core(1))).isBetween(20L, 40L);
 
-        scene.heal().elapse(Scene.HEARTBEAT);
-        assertThat(inMemory(scene.core(1)))
+        cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cachedEntryCount(cluster.core(1)))
                 .as("cached entries after all followers caught up")
                 .isLessThan(20L);
-        assertThat(scene.log(3)).isEqualTo(scene.log(1));
-        assertThat(scene.actor(1).fedFromDisk).isNotEmpty().containsOnly(3L);
+        assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(1));
+        assertThat(cluster.member(1).diskReadPeers).isNotEmpty().containsOnly(3L);
     }
 
     /** Simulates a bad sector in an old log segment that a follower still needs. */
     @Test
-    void whatCannotBeReadIsTriedAgainOnceAndThenReplacedByASnapshot() {
-        Scene scene = Scene.of(
+    void leader_falls_back_to_a_snapshot_if_entries_stay_unreadable() {
+        ScriptedCluster cluster = ScriptedCluster.of(
                         "1:\n2:\n3:",
-                        s -> withLogCache(limits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
+                        s -> withLogCache(withLimits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
-        scene.cut(1, 3);
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.cutLink(1, 3);
         for (int i = 0; i < 200; i++) {
-            scene.propose(1, 100).settle();
+            cluster.propose(1, 100).runUntilIdle();
         }
-        scene.actor(1).disk.subMap(40L, 60L).clear();
-        scene.actor(1).input(core -> core.onSnapshotAvailable(snapshotAt(scene, 30), scene.now()));
-        scene.heal().forget().elapse(10 * Scene.HEARTBEAT);
+        cluster.member(1).disk.subMap(40L, 60L).clear();
+        cluster.member(1).runStep(core -> core.onSnapshotAvailable(snapshotAt(cluster, 30), cluster.now()));
+        cluster.healNetwork().clearSentMessages().runFor(10 * ScriptedCluster.HEARTBEAT);
 
-        assertThat(scene.actor(1).fedFromDisk).hasSizeLessThan(20);
-        assertThat(scene.sent(InstallSnapshot.class, 3))
+        assertThat(cluster.member(1).diskReadPeers).hasSizeLessThan(20);
+        assertThat(cluster.sentMessages(InstallSnapshot.class, 3))
                 .as("the snapshot must include the unreadable entries")
                 .isNotEmpty()
                 .allMatch(offer -> offer.snapshot().lastIncluded().index() >= 60);
-        assertThat(scene.core(3).commitIndex()).isEqualTo(scene.core(1).lastIndex());
+        assertThat(cluster.core(3).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
     }
 
-    private static SnapshotMeta snapshotAt(Scene scene, long index) {
-        return new SnapshotMeta(100, scene.core(1).entryId(index), scene.core(1).configuration(), 1, 0, 0);
+    private static SnapshotMeta snapshotAt(ScriptedCluster cluster, long index) {
+        return new SnapshotMeta(
+                100, cluster.core(1).entryId(index), cluster.core(1).configuration(), 1, 0, 0);
     }
 
     @Test
-    void onlyWhatIsNeededStaysInMemory() {
-        Scene scene = Scene.of(
+    void log_cache_keeps_entries_only_while_a_follower_needs_them() {
+        ScriptedCluster cluster = ScriptedCluster.of(
                         "1:\n2:\n3:",
-                        s -> withLogCache(limits(1 << 20, 4, 1 << 20, 1 << 20).apply(s), 32 * 1000))
+                        s -> withLogCache(
+                                withLimits(1 << 20, 4, 1 << 20, 1 << 20).apply(s), 32 * 1000))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
+                .runFor(ScriptedCluster.HEARTBEAT);
         for (int i = 0; i < 100; i++) {
-            scene.propose(1, 100).settle();
+            cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(inMemory(scene.core(1))).isLessThan(10);
-        assertThat(inMemory(scene.core(2))).isLessThan(10);
+        assertThat(cachedEntryCount(cluster.core(1))).isLessThan(10);
+        assertThat(cachedEntryCount(cluster.core(2))).isLessThan(10);
 
-        scene.hold(m -> m instanceof AppendEntriesReply && m.from() == 3);
+        cluster.holdMessages(m -> m instanceof AppendEntriesReply && m.from() == 3);
         for (int i = 0; i < 100; i++) {
-            scene.propose(1, 100).settle();
+            cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(inMemory(scene.core(1))).isGreaterThan(90);
-        assertThat(inMemory(scene.core(2))).isLessThan(10);
+        assertThat(cachedEntryCount(cluster.core(1))).isGreaterThan(90);
+        assertThat(cachedEntryCount(cluster.core(2))).isLessThan(10);
     }
 
-    private static long inMemory(RaftServer core) {
-        return core.log.lastIndex() + 1 - core.log.tail().first();
+    private static long cachedEntryCount(RaftServer core) {
+        return core.log.lastIndex() + 1 - core.log.tail().firstIndex();
     }
 
     private static ServerSettings withLogCache(ServerSettings s, long bytes) {
@@ -156,80 +163,80 @@ class FlowControlScenariosTest {
     }
 
     @Test
-    void wholeWindowLost() {
-        Scene scene = Scene.of("1:\n2:", limits(1 << 16, 4, 1 << 20, 1 << 20))
+    void follower_catches_up_after_all_in_flight_appends_are_lost() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withLimits(1 << 16, 4, 1 << 20, 1 << 20))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
-        scene.drop(AppendEntries.class::isInstance);
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.dropMessages(AppendEntries.class::isInstance);
         for (int i = 0; i < 10; i++) {
-            scene.propose(1).settle();
+            cluster.propose(1).runUntilIdle();
         }
-        scene.heal().forget().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.log(2)).isEqualTo(scene.log(1)).endsWith("|");
+        cluster.healNetwork().clearSentMessages().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.formatLog(2)).isEqualTo(cluster.formatLog(1)).endsWith("|");
     }
 
     @Test
-    void unreachablePeerIsBackAfterAHeartbeat() {
-        Scene scene = Scene.led(3);
-        scene.actor(1).input(core -> core.onUnreachable(2, scene.now()));
-        assertThat(scene.actor(1).progressOf(2).state()).isEqualTo(Progress.State.PROBE);
-        scene.elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.actor(1).progressOf(2).state()).isEqualTo(Progress.State.REPLICATE);
+    void replication_to_an_unreachable_peer_resumes_after_a_heartbeat() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.member(1).runStep(core -> core.onUnreachable(2, cluster.now()));
+        assertThat(cluster.member(1).progressOf(2).state()).isEqualTo(Progress.State.PROBE);
+        cluster.runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(1).progressOf(2).state()).isEqualTo(Progress.State.REPLICATE);
     }
 
     @Test
-    void silentPeerStallsNobodyAndIsStillSpokenTo() {
-        Scene scene = Scene.led(3).drop(m -> m.from() == 3);
+    void unresponsive_peer_does_not_block_commits_and_still_gets_heartbeats() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(m -> m.from() == 3);
         for (int i = 0; i < 100; i++) {
-            scene.propose(1).settle();
+            cluster.propose(1).runUntilIdle();
         }
-        assertThat(scene.core(1).commitIndex()).isEqualTo(101);
-        scene.forget().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.sent(Heartbeat.class, 3)).hasSizeGreaterThanOrEqualTo(2);
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(101);
+        cluster.clearSentMessages().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.sentMessages(Heartbeat.class, 3)).hasSizeGreaterThanOrEqualTo(2);
     }
 
     @Test
-    void entriesThatCannotBeReadAreNotSkipped() {
-        Scene scene = Scene.led(3).isolate(3);
+    void entries_that_cannot_be_read_are_not_skipped() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
         for (int i = 0; i < 5; i++) {
-            scene.propose(1).settle();
+            cluster.propose(1).runUntilIdle();
         }
-        scene.actor(1).input(core -> core.onEntriesRead(3, 2, List.of(), scene.now()));
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.log(3)).isEqualTo(scene.log(1));
+        cluster.member(1).runStep(core -> core.onEntriesRead(3, 2, List.of(), cluster.now()));
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(1));
     }
 
     @Test
-    void bytesUnderWayAgainstCounting() {
+    void in_flight_byte_count_matches_a_reference_model() {
         SplitMix random = new SplitMix(7);
         Inflights window = new Inflights(64, 1 << 20);
         ArrayList<long[]> model = new ArrayList<>();
         long index = 0;
         for (int step = 0; step < 20_000; step++) {
-            long what = random.below(20);
-            if (what == 0) {
+            long operation = random.nextBelow(20);
+            if (operation == 0) {
                 window.clear();
                 model.clear();
-            } else if (what < 11 && !window.isFull()) {
-                index += 1 + random.below(3);
-                int size = (int) random.below(1000);
+            } else if (operation < 11 && !window.isFull()) {
+                index += 1 + random.nextBelow(3);
+                int size = (int) random.nextBelow(1000);
                 window.add(index, size, step);
                 model.add(new long[] {index, size});
             } else {
-                long acked = index - random.below(10);
-                window.freeTo(acked, step);
+                long acked = index - random.nextBelow(10);
+                window.releaseUpTo(acked, step);
                 model.removeIf(entry -> entry[0] <= acked);
             }
             assertThat(window.count()).isEqualTo(model.size());
             assertThat(window.bytes())
                     .isEqualTo(model.stream().mapToLong(entry -> entry[1]).sum());
-            assertThat(window.window()).isBetween(Inflights.SMALLEST_WINDOW, 64);
+            assertThat(window.windowSize()).isBetween(Inflights.MIN_WINDOW, 64);
         }
     }
 
     @ParameterizedTest
     @ValueSource(longs = {200_000, 50_000_000})
-    void windowAdapts(long roundTrip) {
+    void in_flight_window_grows_with_steady_latency_and_shrinks_with_queuing(long roundTrip) {
         Inflights window = new Inflights(256, 1 << 20);
         long now = 0;
         long index = 0;
@@ -240,125 +247,131 @@ class FlowControlScenariosTest {
             }
             now += roundTrip;
             for (long i = first; i <= index; i++) {
-                window.freeTo(i, now);
+                window.releaseUpTo(i, now);
             }
         }
-        assertThat(window.window()).as("window after fast responses").isGreaterThan(100);
+        assertThat(window.windowSize()).as("window after fast responses").isGreaterThan(100);
 
         for (int round = 0; round < 20; round++) {
             while (!window.isFull()) {
                 window.add(++index, 100, now);
             }
             now += 10 * roundTrip;
-            window.freeTo(index, now);
+            window.releaseUpTo(index, now);
         }
-        assertThat(window.window()).as("window after slow responses").isLessThan(20);
+        assertThat(window.windowSize()).as("window after slow responses").isLessThan(20);
     }
 
     /** A single entry may exceed the limit if no other entry is uncommitted. */
     @Test
-    void uncommittedBytesAreLimitedAndGivenBack() {
-        Scene scene =
-                Scene.of("1:\n2:\n3:", limits(4096, 64, 1 << 20, 1000)).elect(1).elapse(Scene.HEARTBEAT);
+    void uncommitted_bytes_are_limited_and_released_on_commit() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 64, 1 << 20, 1000))
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
         for (int round = 0; round < 50; round++) {
-            scene.drop(AppendEntriesReply.class::isInstance);
+            cluster.dropMessages(AppendEntriesReply.class::isInstance);
             for (int i = 0; i < 10; i++) {
-                scene.propose(1, 100);
+                cluster.propose(1, 100);
             }
-            assertThat(scene.actor(1).refusedProposals).isEmpty();
-            scene.propose(1, 100);
-            assertThat(scene.actor(1).refusedProposals).containsValue(Refusal.OVERLOADED);
-            scene.propose(1, 0);
-            assertThat(scene.actor(1).refusedProposals)
+            assertThat(cluster.member(1).rejectedProposals).isEmpty();
+            cluster.propose(1, 100);
+            assertThat(cluster.member(1).rejectedProposals).containsValue(Refusal.OVERLOADED);
+            cluster.propose(1, 0);
+            assertThat(cluster.member(1).rejectedProposals)
                     .as("an empty proposal is always accepted")
                     .hasSize(1);
-            scene.actor(1).refusedProposals.clear();
-            scene.heal().elapse(2 * Scene.HEARTBEAT);
+            cluster.member(1).rejectedProposals.clear();
+            cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         }
-        scene.propose(1, 5000).settle();
-        assertThat(scene.actor(1).refusedProposals).isEmpty();
-        assertThat(scene.core(1).commitIndex()).isEqualTo(scene.core(1).lastIndex());
+        cluster.propose(1, 5000).runUntilIdle();
+        assertThat(cluster.member(1).rejectedProposals).isEmpty();
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
     }
 
     @Test
-    void onlyWhatIsNotCommittedCounts() {
-        Scene scene =
-                Scene.of("1:\n2:\n3:", limits(4096, 64, 1 << 20, 1000)).elect(1).elapse(Scene.HEARTBEAT);
-        scene.drop(AppendEntriesReply.class::isInstance)
+    void commit_releases_exactly_the_payload_bytes_and_empty_proposals_bypass_the_limit() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 64, 1 << 20, 1000))
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.dropMessages(AppendEntriesReply.class::isInstance)
                 .propose(1, 100)
                 .propose(1, 200)
                 .propose(1, 5000);
-        assertThat(scene.actor(1).refusedProposals).containsOnlyKeys(scene.lastSequence());
-        scene.settle().acknowledge(2, 1, 2);
-        assertThat(leadership(scene).uncommittedBytes()).isEqualTo(200);
-        scene.acknowledge(2, 1, 3);
-        assertThat(leadership(scene).uncommittedBytes()).isZero();
+        assertThat(cluster.member(1).rejectedProposals).containsOnlyKeys(cluster.lastSequence());
+        cluster.runUntilIdle().acknowledge(2, 1, 2);
+        assertThat(leadership(cluster).uncommittedBytes()).isEqualTo(200);
+        cluster.acknowledge(2, 1, 3);
+        assertThat(leadership(cluster).uncommittedBytes()).isZero();
 
-        scene.actor(1).refusedProposals.clear();
-        scene.propose(1, 5000).propose(1, 0);
-        assertThat(scene.actor(1).refusedProposals).isEmpty();
-        scene.propose(1, 1);
-        assertThat(scene.actor(1).refusedProposals).containsValue(Refusal.OVERLOADED);
+        cluster.member(1).rejectedProposals.clear();
+        cluster.propose(1, 5000).propose(1, 0);
+        assertThat(cluster.member(1).rejectedProposals).isEmpty();
+        cluster.propose(1, 1);
+        assertThat(cluster.member(1).rejectedProposals).containsValue(Refusal.OVERLOADED);
     }
 
-    private static Leadership leadership(Scene scene) {
-        return Objects.requireNonNull(scene.core(1).leadership());
-    }
-
-    @Test
-    void answersLetTheOthersGoOn() {
-        Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance).forget();
-        scene.propose(1).propose(1).propose(1).acknowledge(2, 1, 2);
-        assertThat(scene.actor(1).progressOf(2).nextIndex()).isEqualTo(5);
-        assertThat(scene.sent(AppendEntries.class, 2)).hasSize(3);
+    private static Leadership leadership(ScriptedCluster cluster) {
+        return Objects.requireNonNull(cluster.core(1).leadership());
     }
 
     @Test
-    void answerBeyondTheLogCountsForNothing() {
-        Scene scene = Scene.led(3).acknowledge(2, 1, 99);
-        assertThat(scene.actor(1).progressOf(2).matchIndex()).isEqualTo(1);
-        assertThat(scene.core(1).followers(scene.now())).allMatch(each -> each.matchIndex() == 1);
+    void acknowledgment_does_not_cause_later_in_flight_entries_to_be_resent() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .dropMessages(AppendEntriesReply.class::isInstance)
+                .clearSentMessages();
+        cluster.propose(1).propose(1).propose(1).acknowledge(2, 1, 2);
+        assertThat(cluster.member(1).progressOf(2).nextIndex()).isEqualTo(5);
+        assertThat(cluster.sentMessages(AppendEntries.class, 2)).hasSize(3);
     }
 
     @Test
-    void lostWindowBehindTheLogsStartBringsASnapshot() {
-        Scene scene = Scene.of("1:\n2:\n3:", limits(4096, 4, 1 << 20, 1 << 20))
+    void acknowledgment_beyond_the_leaders_log_is_ignored() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).acknowledge(2, 1, 99);
+        assertThat(cluster.member(1).progressOf(2).matchIndex()).isEqualTo(1);
+        assertThat(cluster.core(1).followers(cluster.now())).allMatch(each -> each.matchIndex() == 1);
+    }
+
+    @Test
+    void follower_gets_a_snapshot_if_lost_appends_were_compacted() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 4, 1 << 20, 1 << 20))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
-        scene.cut(1, 3);
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.cutLink(1, 3);
         for (int i = 0; i < 20; i++) {
-            scene.propose(1).settle();
+            cluster.propose(1).runUntilIdle();
         }
-        scene.actor(1).compact(15);
-        scene.heal().forget().elapse(2 * Scene.HEARTBEAT);
+        cluster.member(1).compact(15);
+        cluster.healNetwork().clearSentMessages().runFor(2 * ScriptedCluster.HEARTBEAT);
 
-        assertThat(scene.sent(InstallSnapshot.class, 3)).hasSize(1);
-        assertThat(scene.sent(AppendEntries.class, 3)).allMatch(m -> m.prev().term() > 0);
-        assertThat(scene.core(3).commitIndex()).isEqualTo(21);
+        assertThat(cluster.sentMessages(InstallSnapshot.class, 3)).hasSize(1);
+        assertThat(cluster.sentMessages(AppendEntries.class, 3))
+                .allMatch(m -> m.prev().term() > 0);
+        assertThat(cluster.core(3).commitIndex()).isEqualTo(21);
     }
 
     @Test
-    void newLeadershipStartsFromZero() {
-        Scene scene =
-                Scene.of("1:\n2:\n3:", limits(4096, 64, 1 << 20, 1000)).elect(1).elapse(Scene.HEARTBEAT);
-        scene.isolate(1).propose(1, 1000).elapse(3 * Scene.E).heal();
-        scene.elapse(4 * Scene.E);
-        long leader = scene.leader();
-        scene.propose(leader, 900).settle();
-        assertThat(scene.actor(leader).refusedProposals).isEmpty();
+    void new_leader_starts_with_zero_uncommitted_bytes() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 64, 1 << 20, 1000))
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.isolate(1).propose(1, 1000).runFor(3 * ScriptedCluster.TIMEOUT).healNetwork();
+        cluster.runFor(4 * ScriptedCluster.TIMEOUT);
+        long leader = cluster.leader();
+        cluster.propose(leader, 900).runUntilIdle();
+        assertThat(cluster.member(leader).rejectedProposals).isEmpty();
     }
 
     @Test
-    void newLeaderDoesNotScanItsLog() {
-        Scene scene = Scene.of("1 term=1: 1" + " 1".repeat(5000) + "\n2 term=1: 1\n3 term=1: 1");
-        scene.drop(AppendEntries.class::isInstance).elect(1);
-        assertThat(scene.actor(1).progressOf(2).nextIndex()).isEqualTo(5002);
-        assertThat(scene.core(1).lastIndex()).isEqualTo(5002);
+    void new_leader_starts_probing_at_the_end_of_its_log() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1" + " 1".repeat(5000) + "\n2 term=1: 1\n3 term=1: 1");
+        cluster.dropMessages(AppendEntries.class::isInstance).elect(1);
+        assertThat(cluster.member(1).progressOf(2).nextIndex()).isEqualTo(5002);
+        assertThat(cluster.core(1).lastIndex()).isEqualTo(5002);
     }
 
     @Test
-    void handOutsAreLimitedByBytes() {
-        Scene scene = Scene.of(
+    void apply_queue_is_limited_by_bytes_without_blocking_commits() {
+        ScriptedCluster cluster = ScriptedCluster.of(
                         "1:",
                         s -> new ServerSettings(
                                 s.memberId(),
@@ -371,35 +384,35 @@ class FlowControlScenariosTest {
                                 500,
                                 1 << 20))
                 .elect(1);
-        scene.actor(1).applyHeld = true;
+        cluster.member(1).applyPaused = true;
         for (int i = 0; i < 20; i++) {
-            scene.propose(1, 100).settle();
+            cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(scene.core(1).commitIndex()).isEqualTo(21);
-        assertThat(scene.actor(1).applied).hasSizeLessThan(8);
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(21);
+        assertThat(cluster.member(1).applied).hasSizeLessThan(8);
 
-        scene.actor(1).applyHeld = false;
-        scene.settle();
-        assertThat(scene.actor(1).applied.stream().map(Entry::index).toList())
+        cluster.member(1).applyPaused = false;
+        cluster.runUntilIdle();
+        assertThat(cluster.member(1).applied.stream().map(Entry::index).toList())
                 .hasSize(21)
                 .isSorted();
     }
 
     @Test
-    void what_waits_for_commitment_is_counted_by_payload_however_many_entries_commit_at_once() {
-        Scene scene = Scene.of("1:\n2:\n3:", Given.limits(4096, 16, 1 << 20, 300))
+    void committing_several_entries_at_once_releases_only_their_payload_bytes() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", Fixtures.withLimits(4096, 16, 1 << 20, 300))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
-        scene.isolate(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.isolate(1)
                 .propose(1, 100)
                 .propose(1, 100)
                 .propose(1, 100)
-                .settle()
+                .runUntilIdle()
                 .acknowledge(2, 1, 3);
 
-        scene.propose(1, 201);
-        assertThat(scene.actor(1).refusedProposals).containsOnlyKeys(scene.lastSequence());
-        scene.propose(1, 200);
-        assertThat(scene.actor(1).refusedProposals).doesNotContainKey(scene.lastSequence());
+        cluster.propose(1, 201);
+        assertThat(cluster.member(1).rejectedProposals).containsOnlyKeys(cluster.lastSequence());
+        cluster.propose(1, 200);
+        assertThat(cluster.member(1).rejectedProposals).doesNotContainKey(cluster.lastSequence());
     }
 }

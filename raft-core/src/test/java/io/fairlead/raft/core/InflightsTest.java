@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how the limit on messages in flight to a follower adapts to its response times. */
 class InflightsTest {
     private static final int LIMIT = 64;
-    private static final long QUICK = 1_000;
+    private static final long FAST_ROUND_TRIP = 1_000;
 
     private final Inflights window = new Inflights(LIMIT, 10_000);
     private long lastIndex;
@@ -19,22 +19,22 @@ class InflightsTest {
         }
     }
 
-    private void fill() {
+    private void fillWindow() {
         while (!window.isFull()) {
             send(1);
         }
     }
 
     /** Acknowledges all messages in flight, in order, after a round trip of {@code nanos}. */
-    private void answerAll(long nanos) {
+    private void acknowledgeAll(long nanos) {
         now += nanos;
         for (long index = lastIndex - window.count() + 1; index <= lastIndex; index++) {
-            window.freeTo(index, now);
+            window.releaseUpTo(index, now);
         }
     }
 
     @Test
-    void the_window_is_full_as_soon_as_its_bytes_are_under_way() {
+    void in_flight_window_is_full_at_the_byte_limit() {
         window.add(1, 9_999, now);
         assertThat(window.isFull()).isFalse();
         window.add(2, 1, now);
@@ -42,49 +42,49 @@ class InflightsTest {
     }
 
     @Test
-    void a_window_that_is_always_full_widens_up_to_the_limit() {
+    void saturated_in_flight_window_grows_to_its_limit() {
         for (int round = 0; round < 100; round++) {
-            fill();
-            answerAll(QUICK);
+            fillWindow();
+            acknowledgeAll(FAST_ROUND_TRIP);
         }
-        assertThat(window.window()).isEqualTo(LIMIT);
-        fill();
+        assertThat(window.windowSize()).isEqualTo(LIMIT);
+        fillWindow();
         assertThat(window.count()).isEqualTo(LIMIT);
     }
 
     @Test
-    void a_window_that_is_never_full_stays_as_it_is() {
-        int before = window.window();
+    void unsaturated_in_flight_window_keeps_its_size() {
+        int before = window.windowSize();
         for (int round = 0; round < 100; round++) {
             send(before - 1);
-            answerAll(QUICK);
+            acknowledgeAll(FAST_ROUND_TRIP);
         }
-        assertThat(window.window()).isEqualTo(before);
+        assertThat(window.windowSize()).isEqualTo(before);
     }
 
     @Test
-    void one_queue_narrows_the_window_once() {
+    void in_flight_window_is_halved_once_per_round_of_slow_responses() {
         for (int round = 0; round < 100; round++) {
-            fill();
-            answerAll(QUICK);
+            fillWindow();
+            acknowledgeAll(FAST_ROUND_TRIP);
         }
-        fill();
-        answerAll(10 * QUICK);
-        assertThat(window.window()).isEqualTo(LIMIT / 2);
+        fillWindow();
+        acknowledgeAll(10 * FAST_ROUND_TRIP);
+        assertThat(window.windowSize()).isEqualTo(LIMIT / 2);
 
-        fill();
-        answerAll(10 * QUICK);
-        assertThat(window.window()).as("after a second slow round").isEqualTo(LIMIT / 4);
+        fillWindow();
+        acknowledgeAll(10 * FAST_ROUND_TRIP);
+        assertThat(window.windowSize()).as("after a second slow round").isEqualTo(LIMIT / 4);
     }
 
     @Test
-    void an_old_answer_does_not_narrow_the_window() {
-        int before = window.window();
+    void duplicate_acknowledgment_does_not_shrink_the_in_flight_window() {
+        int before = window.windowSize();
         send(1);
-        answerAll(QUICK);
+        acknowledgeAll(FAST_ROUND_TRIP);
         send(2);
-        window.freeTo(lastIndex - 2, now);
-        answerAll(QUICK);
-        assertThat(window.window()).isEqualTo(before);
+        window.releaseUpTo(lastIndex - 2, now);
+        acknowledgeAll(FAST_ROUND_TRIP);
+        assertThat(window.windowSize()).isEqualTo(before);
     }
 }

@@ -16,20 +16,20 @@ import org.junit.jupiter.api.Test;
 /** Breaks the preconditions of the core by calling its internal methods, and checks that old messages break none. */
 class InvariantsTest {
     /** Member 1 leads term 3, and no follower has received its no-op entry at index 3. */
-    private final Scene scene = Scene.of("1: 1 | 2\n2: 1 | 2\n3: 1 | 2")
-            .drop(AppendEntries.class::isInstance)
+    private final ScriptedCluster cluster = ScriptedCluster.of("1: 1 | 2\n2: 1 | 2\n3: 1 | 2")
+            .dropMessages(AppendEntries.class::isInstance)
             .elect(1);
 
-    private final RaftServer leader = scene.core(1);
-    private final RaftServer follower = scene.core(2);
-    private final long now = scene.now();
+    private final RaftServer leader = cluster.core(1);
+    private final RaftServer follower = cluster.core(2);
+    private final long now = cluster.now();
 
     private static void assertViolation(String message, Runnable action) {
         assertThatThrownBy(action::run).isInstanceOf(InvariantViolation.class).hasMessageContaining(message);
     }
 
     private static SnapshotMeta snapshotAt(long term, long index) {
-        return new SnapshotMeta(index, new EntryId(term, index), Figure.members("1 2 3"), 0, 0, 0);
+        return new SnapshotMeta(index, new EntryId(term, index), ClusterDiagram.parseMembers("1 2 3"), 0, 0, 0);
     }
 
     @Test
@@ -45,13 +45,13 @@ class InvariantsTest {
 
     @Test
     void member_in_repair_mode_cannot_become_a_candidate() {
-        RaftServer repairing = Scene.of("1 lost: 1\n2: 1\n3: 1").core(1);
+        RaftServer repairing = ScriptedCluster.of("1 lost: 1\n2: 1\n3: 1").core(1);
         assertViolation("repair mode", () -> repairing.roles.becomeCandidate(false, now));
     }
 
     @Test
     void member_that_is_fetching_a_snapshot_cannot_become_a_candidate() {
-        scene.deliver(new InstallSnapshot(1, 2, 3, snapshotAt(3, 9)));
+        cluster.deliver(new InstallSnapshot(1, 2, 3, snapshotAt(3, 9)));
         assertViolation("receiving a snapshot", () -> follower.roles.becomeCandidate(false, now));
     }
 
@@ -61,7 +61,7 @@ class InvariantsTest {
         follower.roles.becomeCandidate(false, now);
         assertViolation("must be durable", () -> follower.roles.becomeLeader("test", now));
         follower.persistent.enterTerm(5, 3);
-        scene.tick(2).settle();
+        cluster.tick(2).runUntilIdle();
         assertViolation("voted for itself", () -> follower.roles.becomeLeader("test", now));
     }
 
@@ -69,7 +69,7 @@ class InvariantsTest {
     void entry_from_a_future_term_cannot_be_appended() {
         assertViolation(
                 "term of the appended entry",
-                () -> follower.changes.append(Entry.noOp().stamp(4, 3), now));
+                () -> follower.logEditor.append(Entry.noOp().stamp(4, 3), now));
         assertThat(follower.lastIndex()).isEqualTo(2);
     }
 
@@ -77,20 +77,20 @@ class InvariantsTest {
     void leader_cannot_append_an_entry_from_an_earlier_term() {
         assertViolation(
                 "only entries of its term",
-                () -> leader.changes.append(Entry.noOp().stamp(2, 4), now));
+                () -> leader.logEditor.append(Entry.noOp().stamp(2, 4), now));
     }
 
     @Test
     void leader_cannot_truncate_or_replace_its_log() {
-        assertViolation("Leader Append-Only", () -> leader.changes.truncateFrom(3, now));
-        assertViolation("Leader Append-Only", () -> leader.changes.reset(snapshotAt(3, 9), now));
-        assertThat(scene.log(1)).isEqualTo("1 | 2 3");
+        assertViolation("Leader Append-Only", () -> leader.logEditor.truncateFrom(3, now));
+        assertViolation("Leader Append-Only", () -> leader.logEditor.reset(snapshotAt(3, 9), now));
+        assertThat(cluster.formatLog(1)).isEqualTo("1 | 2 3");
     }
 
     @Test
     void truncation_must_start_at_an_existing_uncommitted_entry() {
-        assertViolation("State Machine Safety", () -> follower.changes.truncateFrom(1, now));
-        assertViolation("first truncated index", () -> follower.changes.truncateFrom(3, now));
+        assertViolation("State Machine Safety", () -> follower.logEditor.truncateFrom(1, now));
+        assertViolation("first truncated index", () -> follower.logEditor.truncateFrom(3, now));
     }
 
     @Test
@@ -101,18 +101,18 @@ class InvariantsTest {
 
     @Test
     void leader_cannot_adopt_the_commit_index_of_another_member() {
-        assertViolation("from another member", () -> leader.following.commitTo(3));
+        assertViolation("from another member", () -> leader.appendHandler.commitTo(3));
     }
 
     @Test
     void commit_beyond_the_log_fails_without_changing_the_commit_index() {
-        assertViolation("must not exceed last index", () -> follower.following.commitTo(3));
+        assertViolation("must not exceed last index", () -> follower.appendHandler.commitTo(3));
         assertThat(follower.commitIndex()).isOne();
     }
 
     @Test
     void only_the_fetched_snapshot_can_be_installed() {
-        scene.deliver(new InstallSnapshot(1, 2, 3, snapshotAt(3, 9)));
+        cluster.deliver(new InstallSnapshot(1, 2, 3, snapshotAt(3, 9)));
         assertViolation("requested snapshot", () -> follower.onSnapshotInstalled(snapshotAt(3, 9), now));
         follower.onSnapshotReceived(snapshotAt(3, 9), now);
         assertViolation("requested snapshot", () -> follower.onSnapshotInstalled(snapshotAt(3, 8), now));
@@ -120,33 +120,38 @@ class InvariantsTest {
 
     @Test
     void snapshot_cannot_replace_a_log_that_contains_its_last_entry() {
-        assertViolation("must be kept", () -> follower.changes.reset(snapshotAt(2, 2), now));
+        assertViolation("must be kept", () -> follower.logEditor.reset(snapshotAt(2, 2), now));
     }
 
     @Test
     void snapshot_from_a_future_term_cannot_replace_the_log() {
-        assertViolation("term of the snapshot", () -> follower.changes.reset(snapshotAt(4, 9), now));
+        assertViolation("term of the snapshot", () -> follower.logEditor.reset(snapshotAt(4, 9), now));
     }
 
     @Test
     void replaying_old_messages_in_random_order_violates_no_invariant() {
         for (long seed = 0; seed < 20; seed++) {
-            Scene group = Scene.led(3).isolate(1).propose(1).elect(2).propose(3).settle();
-            group.actor(2).compact(3);
-            group.heal().elapse(Scene.E).transfer(2, 3);
+            ScriptedCluster group = ScriptedCluster.withLeader(3)
+                    .isolate(1)
+                    .propose(1)
+                    .elect(2)
+                    .propose(3)
+                    .runUntilIdle();
+            group.member(2).compact(3);
+            group.healNetwork().runFor(ScriptedCluster.TIMEOUT).transferLeadership(2, 3);
             List<RaftMessage> history = group.sent;
             assertThat(history).hasAtLeastOneElementOfType(InstallSnapshot.class);
 
             SplitMix random = new SplitMix(seed);
             for (int i = 0; i < 500; i++) {
-                group.deliver(history.get((int) random.below(history.size())));
+                group.deliver(history.get((int) random.nextBelow(history.size())));
                 if (i % 50 == 49) {
-                    group.restart(1 + random.below(3)).elapse(Scene.E);
+                    group.restart(1 + random.nextBelow(3)).runFor(ScriptedCluster.TIMEOUT);
                 }
             }
 
-            long leaderId = group.elapse(10 * Scene.E).leader();
-            group.propose(leaderId).elapse(Scene.E);
+            long leaderId = group.runFor(10 * ScriptedCluster.TIMEOUT).leader();
+            group.propose(leaderId).runFor(ScriptedCluster.TIMEOUT);
             for (long id = 1; id <= 3; id++) {
                 assertThat(group.core(id).commitIndex())
                         .as("seed %d", seed)

@@ -16,7 +16,7 @@ class LostQuorumTest {
     private final List<CoreCluster.Node> followers =
             cluster.nodes.values().stream().filter(node -> node != leader).toList();
 
-    private void proposeSome() {
+    private void commitTwentyEntries() {
         cluster.run(SECOND);
         for (int i = 1; i <= 20; i++) {
             leader.propose(i);
@@ -26,18 +26,18 @@ class LostQuorumTest {
     }
 
     @Test
-    void a_leader_without_a_quorum_that_counts_takes_nothing_and_says_why() {
-        proposeSome();
+    void leader_rejects_proposals_and_explains_why_after_both_followers_are_wiped() {
+        commitTwentyEntries();
         for (CoreCluster.Node follower : followers) {
             follower.crash();
-            follower.wipe();
+            follower.wipeDisk();
             follower.start();
         }
         cluster.run(10 * SECOND);
         leader.propose(99);
         cluster.run(SECOND);
 
-        assertThat(leader.refusedProposals).containsEntry(99L, Refusal.NOT_LEADER);
+        assertThat(leader.rejectedProposals).containsEntry(99L, Refusal.NOT_LEADER);
         assertThat(leader.server.explain(cluster.now))
                 .anyMatch(line -> line.startsWith("without members [" + followers.get(0).id + ", " + followers.get(1).id
                         + "] there is no majority"));
@@ -45,36 +45,36 @@ class LostQuorumTest {
 
     /** The member knows where its log ended before the loss, which is enough to compare it with a candidate's log. */
     @Test
-    void who_has_lost_entries_votes_for_a_candidate_that_has_them() {
-        proposeSome();
+    void member_that_lost_entries_votes_for_a_candidate_that_has_them() {
+        commitTwentyEntries();
         CoreCluster.Node damaged = followers.get(0);
         followers.forEach(CoreCluster.Node::crash);
-        damaged.lose(damaged.batchesWritten() - 1, false);
+        damaged.loseWrites(damaged.batchesWritten() - 1, false);
         leader.crash();
         damaged.start();
         leader.start();
         cluster.run(10 * SECOND);
 
-        assertThat(leader.server.isReady()).isTrue();
-        assertThat(damaged.server.standing()).isEqualTo(Standing.WHOLE);
+        assertThat(leader.server.isLeaderReady()).isTrue();
+        assertThat(damaged.server.repairState()).isEqualTo(Standing.WHOLE);
         assertThat(damaged.state).isEqualTo(leader.state).hasSize(20);
     }
 
     @Test
-    void who_has_lost_entries_does_not_vote_for_a_candidate_that_lacks_them() {
+    void member_that_lost_entries_rejects_a_candidate_that_lacks_them() {
         CoreCluster.Node damaged = followers.get(0);
         CoreCluster.Node behind = followers.get(1);
         cluster.run(SECOND);
         behind.crash();
-        proposeSome();
+        commitTwentyEntries();
         damaged.crash();
-        damaged.lose(damaged.batchesWritten() - 15, false);
+        damaged.loseWrites(damaged.batchesWritten() - 15, false);
         leader.crash();
         damaged.start();
         behind.start();
         cluster.run(10 * SECOND);
 
-        assertThat(behind.server.leads()).isFalse();
+        assertThat(behind.server.isLeader()).isFalse();
         assertThat(damaged.server.leader()).isZero();
         leader.start();
         cluster.run(10 * SECOND);

@@ -1,9 +1,9 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Figure.members;
+import static io.fairlead.raft.core.ClusterDiagram.parseMembers;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Configuration;
@@ -27,250 +27,266 @@ import org.junit.jupiter.api.Test;
 class MembershipScenariosTest {
     private static final long CHANGE = 1;
 
-    private static String end(Scene scene, long leader) {
-        return scene.actor(leader).changes.getOrDefault(CHANGE, "in progress");
+    private static String changeResult(ScriptedCluster cluster, long leader) {
+        return cluster.member(leader).changes.getOrDefault(CHANGE, "in progress");
     }
 
     @Test
-    void newVoterComesInAsLearnerAndIsPromotedWhenItHasCaughtUp() {
-        Scene scene = Scene.led(3).propose(1).settle().newcomer(4);
-        scene.hold(m -> m instanceof AppendEntriesReply && m.from() == 4);
+    void new_voter_comes_in_as_learner_and_is_promoted_when_it_has_caught_up() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).propose(1).runUntilIdle().startNewMember(4);
+        cluster.holdMessages(m -> m instanceof AppendEntriesReply && m.from() == 4);
 
-        scene.change(1, CHANGE, members("1 2 3 4")).settle();
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runUntilIdle();
 
-        assertThat(scene.core(1).configuration().voters()).containsExactly(1L, 2L, 3L);
-        assertThat(scene.core(1).configuration().learners()).containsExactly(4L);
-        assertThat(end(scene, 1)).isEqualTo("in progress");
+        assertThat(cluster.core(1).configuration().voters()).containsExactly(1L, 2L, 3L);
+        assertThat(cluster.core(1).configuration().learners()).containsExactly(4L);
+        assertThat(changeResult(cluster, 1)).isEqualTo("in progress");
 
-        scene.heal().settle();
-        assertThat(scene.core(1).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
-        assertThat(scene.core(4).configuration()).isEqualTo(scene.core(1).configuration());
-        assertThat(end(scene, 1)).isEqualTo("NONE: done");
+        cluster.healNetwork().runUntilIdle();
+        assertThat(cluster.core(1).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(cluster.core(4).configuration()).isEqualTo(cluster.core(1).configuration());
+        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
-    void nobodyIsPromotedForWhatWasOnlySentToIt() {
-        Scene scene = Scene.of("""
+    void learner_is_not_promoted_before_it_acknowledges_the_log() {
+        ScriptedCluster cluster = ScriptedCluster.of("""
                 1:
                 2:
                 3:
                 4 term=1 outside:
                 """).elect(1);
-        scene.actor(4).diskHeld = true;
+        cluster.member(4).diskPaused = true;
 
-        scene.change(1, CHANGE, members("1 2 3 4")).elapse(3 * Scene.E);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(3 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.core(4).lastIndex()).isEqualTo(scene.core(1).lastIndex());
-        assertThat(scene.core(1).configuration().isVoter(4)).isFalse();
+        assertThat(cluster.core(4).lastIndex()).isEqualTo(cluster.core(1).lastIndex());
+        assertThat(cluster.core(1).configuration().isVoter(4)).isFalse();
     }
 
     /** Returns a cluster whose new member has all entries, but is still in repair mode and cannot vote. */
-    private static Scene withNewcomerInDoubt() {
-        Scene scene = Scene.led(3).change(1, CHANGE, members("1 2 3 4")).settle();
-        return scene.deliver(new AppendEntriesReply(
+    private static ScriptedCluster clusterWithNewMemberInRepair() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .changeMembership(1, CHANGE, parseMembers("1 2 3 4"))
+                .runUntilIdle();
+        return cluster.deliver(new AppendEntriesReply(
                         4,
                         1,
-                        scene.core(1).term(),
+                        cluster.core(1).term(),
                         true,
-                        scene.core(1).lastIndex(),
+                        cluster.core(1).lastIndex(),
                         EntryId.ZERO,
                         0,
-                        scene.now(),
+                        cluster.now(),
                         0,
                         Standing.UNPROVEN))
-                .settle();
+                .runUntilIdle();
     }
 
     @Test
-    void newcomerThatDiesWhenItHasCaughtUpIsGivenUpAndAnotherChangeTaken() {
-        Scene scene = withNewcomerInDoubt().elapse(12 * Scene.E);
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("member 4", "is not responding", "is unchanged");
+    void membership_change_aborts_if_the_new_member_dies_after_catching_up() {
+        ScriptedCluster cluster = clusterWithNewMemberInRepair().runFor(12 * ScriptedCluster.TIMEOUT);
+        assertThat(changeResult(cluster, 1))
+                .startsWith("NO_QUORUM")
+                .contains("member 4", "is not responding", "is unchanged");
 
-        scene.newcomer(5).change(1, 2, members("1 2 3 5")).elapse(5 * Scene.E);
-        assertThat(scene.actor(1).changes).containsEntry(2L, "NONE: done");
+        cluster.startNewMember(5)
+                .changeMembership(1, 2, parseMembers("1 2 3 5"))
+                .runFor(5 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.member(1).changes).containsEntry(2L, "NONE: done");
     }
 
     @Test
-    void newcomerThatAnswersAndNeverGetsToVoteIsGivenUp() {
-        Scene scene = withNewcomerInDoubt();
+    void membership_change_aborts_if_the_new_member_never_leaves_repair_mode() {
+        ScriptedCluster cluster = clusterWithNewMemberInRepair();
         for (int beat = 0; beat < 36; beat++) {
-            scene.elapse(Scene.E / 3)
+            cluster.runFor(ScriptedCluster.TIMEOUT / 3)
                     .deliver(new HeartbeatReply(
-                            4, 1, scene.core(1).term(), 0, scene.now(), 0, Standing.UNPROVEN, false));
+                            4, 1, cluster.core(1).term(), 0, cluster.now(), 0, Standing.UNPROVEN, false));
         }
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("is still unable to vote");
+        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("is still unable to vote");
     }
 
     @Test
-    void newcomerThatDoesNotAnswerIsGivenUpAndTheMembershipIsAsItWas() {
-        Scene scene = Scene.led(3);
-        Configuration before = scene.core(1).configuration();
+    void membership_change_is_rolled_back_if_the_new_member_does_not_respond() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        Configuration before = cluster.core(1).configuration();
 
-        scene.change(1, CHANGE, members("1 2 3 4")).elapse(12 * Scene.E);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(12 * ScriptedCluster.TIMEOUT);
 
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("member 4", "is not responding", "is unchanged");
-        assertThat(scene.core(1).configuration()).isEqualTo(before);
-        assertThat(scene.core(2).configuration()).isEqualTo(before);
-        assertThat(scene.leader()).isEqualTo(1);
+        assertThat(changeResult(cluster, 1))
+                .startsWith("NO_QUORUM")
+                .contains("member 4", "is not responding", "is unchanged");
+        assertThat(cluster.core(1).configuration()).isEqualTo(before);
+        assertThat(cluster.core(2).configuration()).isEqualTo(before);
+        assertThat(cluster.leader()).isEqualTo(1);
     }
 
     @Test
-    void newcomerThatIsAlwaysAnElectionTimeoutBehindIsGivenUp() {
-        Scene scene = Scene.led(1).newcomer(2);
-        scene.hold(m -> m instanceof AppendEntriesReply && m.from() == 2);
-        scene.change(1, CHANGE, members("1 2")).settle();
+    void membership_change_aborts_if_the_new_member_cannot_keep_up() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(1).startNewMember(2);
+        cluster.holdMessages(m -> m instanceof AppendEntriesReply && m.from() == 2);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
 
-        for (int round = 0; round < CatchUp.MAX_ROUNDS + 3; round++) {
-            scene.elapse(2 * Scene.E).propose(1);
-            scene.held.forEach(scene::deliver);
-            scene.held.clear();
+        for (int round = 0; round < CatchUpTracker.MAX_ROUNDS + 3; round++) {
+            cluster.runFor(2 * ScriptedCluster.TIMEOUT).propose(1);
+            cluster.held.forEach(cluster::deliver);
+            cluster.held.clear();
         }
-        scene.elapse(Scene.HEARTBEAT);
+        cluster.runFor(ScriptedCluster.HEARTBEAT);
 
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("cannot keep up");
-        assertThat(scene.core(1).configuration().contains(2)).isFalse();
+        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("cannot keep up");
+        assertThat(cluster.core(1).configuration().contains(2)).isFalse();
     }
 
     @Test
-    void oneVoterMoreNeedsNoJointConfiguration() {
-        Scene scene = Scene.led(1).newcomer(2);
-        scene.change(1, CHANGE, members("1 2")).settle();
+    void adding_one_voter_needs_no_joint_configuration() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(1).startNewMember(2);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
 
-        assertThat(scene.core(2).configuration().voters()).containsExactly(1L, 2L);
-        assertThat(scene.actor(1).configurations).noneMatch(words -> words.contains("+"));
-        assertThat(scene.log(2)).isEqualTo(scene.log(1)).endsWith("|");
+        assertThat(cluster.core(2).configuration().voters()).containsExactly(1L, 2L);
+        assertThat(cluster.member(1).configurations).noneMatch(words -> words.contains("+"));
+        assertThat(cluster.formatLog(2)).isEqualTo(cluster.formatLog(1)).endsWith("|");
     }
 
     @Test
-    void twoForTwoGoThroughOneJointConfigurationThatIsLeftByItself() {
-        Scene scene = Scene.led(3).newcomer(4).newcomer(5);
+    void replacing_two_voters_enters_and_leaves_joint_consensus_automatically() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).startNewMember(4).startNewMember(5);
 
-        scene.change(1, CHANGE, members("1 4 5")).settle();
+        cluster.changeMembership(1, CHANGE, parseMembers("1 4 5")).runUntilIdle();
 
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1 4 5"));
-        assertThat(scene.core(4).configuration()).isEqualTo(members("1 4 5"));
-        assertThat(scene.actor(1).configurations)
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 4 5"));
+        assertThat(cluster.core(4).configuration()).isEqualTo(parseMembers("1 4 5"));
+        assertThat(cluster.member(1).configurations)
                 .containsOnlyOnce("[1, 4, 5]+[1, 2, 3]")
                 .containsOnlyOnce("[1, 4, 5] committed");
-        assertThat(end(scene, 1)).isEqualTo("NONE: done");
+        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
-    void whileJointBothHalvesMustAgree() {
-        Scene scene = Scene.led(3).newcomer(4).newcomer(5);
-        scene.change(1, CHANGE, members("1 4 5"));
-        scene.hold(m -> m instanceof AppendEntriesReply
+    void commit_in_joint_consensus_needs_both_majorities() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).startNewMember(4).startNewMember(5);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 4 5"));
+        cluster.holdMessages(m -> m instanceof AppendEntriesReply
                 && (m.from() == 4 || m.from() == 5)
-                && scene.core(1).configuration().isJoint());
-        scene.settle();
-        assertThat(scene.core(1).configuration().isJoint()).isTrue();
-        long committed = scene.core(1).commitIndex();
+                && cluster.core(1).configuration().isJoint());
+        cluster.runUntilIdle();
+        assertThat(cluster.core(1).configuration().isJoint()).isTrue();
+        long committed = cluster.core(1).commitIndex();
 
-        scene.propose(1).settle();
-        assertThat(scene.core(1).commitIndex())
+        cluster.propose(1).runUntilIdle();
+        assertThat(cluster.core(1).commitIndex())
                 .as("the old majority alone cannot commit")
                 .isEqualTo(committed);
 
-        scene.heal().settle();
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1 4 5"));
-        assertThat(scene.core(1).commitIndex()).isEqualTo(scene.core(1).lastIndex());
+        cluster.healNetwork().runUntilIdle();
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 4 5"));
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
     }
 
     @Test
-    void newLeaderLeavesAJointConfigurationThatItInherits() {
-        Scene scene = Scene.led(3).newcomer(4).newcomer(5);
-        scene.change(1, CHANGE, members("2 4 5"));
-        scene.drop(m ->
-                m instanceof AppendEntriesReply && scene.core(1).configuration().isJoint());
-        scene.settle();
-        assertThat(scene.core(2).configuration().isJoint()).isTrue();
+    void new_leader_leaves_a_joint_configuration_that_it_inherits() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).startNewMember(4).startNewMember(5);
+        cluster.changeMembership(1, CHANGE, parseMembers("2 4 5"));
+        cluster.dropMessages(m -> m instanceof AppendEntriesReply
+                && cluster.core(1).configuration().isJoint());
+        cluster.runUntilIdle();
+        assertThat(cluster.core(2).configuration().isJoint()).isTrue();
 
-        scene.heal().crash(1).elect(2);
+        cluster.healNetwork().crash(1).elect(2);
 
-        assertThat(scene.core(2).configuration()).isEqualTo(members("2 4 5"));
-        assertThat(scene.core(4).configuration()).isEqualTo(members("2 4 5"));
-        assertThat(scene.actor(2).configurations).containsOnlyOnce("[2, 4, 5] committed");
+        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("2 4 5"));
+        assertThat(cluster.core(4).configuration()).isEqualTo(parseMembers("2 4 5"));
+        assertThat(cluster.member(2).configurations).containsOnlyOnce("[2, 4, 5] committed");
     }
 
     @Test
-    void proposalsWhileJointLeaveItOnce() {
-        Scene scene = Scene.led(3);
-        scene.change(1, CHANGE, members("1"));
+    void joint_consensus_is_left_only_once_despite_concurrent_proposals() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.changeMembership(1, CHANGE, parseMembers("1"));
         for (int i = 0; i < 20; i++) {
-            scene.propose(1);
+            cluster.propose(1);
         }
-        scene.settle();
+        cluster.runUntilIdle();
 
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1"));
-        assertThat(scene.actor(1).configurations).containsOnlyOnce("[1]");
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1"));
+        assertThat(cluster.member(1).configurations).containsOnlyOnce("[1]");
     }
 
     @Test
-    void voterBecomesLearnerWhenTheJointConfigurationIsLeft() {
-        Scene scene = Scene.led(4);
-        scene.change(1, CHANGE, members("1 2 learners 3 4"));
-        scene.drop(m -> m instanceof AppendEntries && m.to() != 2);
-        Configuration joint = scene.core(1).configuration();
+    void voter_becomes_learner_when_the_joint_configuration_is_left() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 learners 3 4"));
+        cluster.dropMessages(m -> m instanceof AppendEntries && m.to() != 2);
+        Configuration joint = cluster.core(1).configuration();
 
         assertThat(joint.isVoter(3)).isTrue();
         assertThat(joint.learners()).isEmpty();
         assertThat(joint.learnersNext()).containsExactly(3L, 4L);
 
-        scene.heal().elapse(Scene.HEARTBEAT);
-        assertThat(scene.core(3).configuration()).isEqualTo(members("1 2 learners 3 4"));
-        assertThat(scene.role(3)).isEqualTo("LEARNER");
+        cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2 learners 3 4"));
+        assertThat(cluster.role(3)).isEqualTo("LEARNER");
     }
 
     @Test
-    void anotherVersionThanTheCallerSawIsRefused() {
-        Scene scene = Scene.led(3);
-        long version = scene.core(1).configurationId().index();
-        scene.change(1, CHANGE, members("1 2")).settle();
+    void membership_change_with_a_stale_expected_version_is_rejected() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        long version = cluster.core(1).configurationId().index();
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
 
-        long now = scene.core(1).configurationId().index();
-        scene.actor(1).input(core -> core.changeMembership(3, members("1 2"), 0, scene.now()));
-        assertThat(scene.actor(1).changes.get(3L)).startsWith("SUPERSEDED");
-        scene.actor(1).input(core -> core.changeMembership(4, members("1 2 learners 3"), now, scene.now()));
-        assertThat(scene.settle().actor(1).changes).containsEntry(4L, "NONE: done");
-        scene.change(1, 5, members("1 2")).settle();
+        long currentVersion = cluster.core(1).configurationId().index();
+        cluster.member(1).runStep(core -> core.changeMembership(3, parseMembers("1 2"), 0, cluster.now()));
+        assertThat(cluster.member(1).changes.get(3L)).startsWith("SUPERSEDED");
+        cluster.member(1)
+                .runStep(core ->
+                        core.changeMembership(4, parseMembers("1 2 learners 3"), currentVersion, cluster.now()));
+        assertThat(cluster.runUntilIdle().member(1).changes).containsEntry(4L, "NONE: done");
+        cluster.changeMembership(1, 5, parseMembers("1 2")).runUntilIdle();
 
-        scene.actor(1).input(core -> core.changeMembership(2, members("1 2 3"), version, scene.now()));
+        cluster.member(1).runStep(core -> core.changeMembership(2, parseMembers("1 2 3"), version, cluster.now()));
 
-        assertThat(scene.actor(1).changes.get(2L))
+        assertThat(cluster.member(1).changes.get(2L))
                 .startsWith("SUPERSEDED")
                 .contains("read the current configuration" + " and retry");
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1 2"));
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2"));
     }
 
     @Test
-    void changeThatWouldLoseTheQuorumNowIsRefusedAndSaysWhoIsMissing() {
-        Scene scene = Scene.led(5).isolate(4).isolate(5).elapse(2 * Scene.E);
+    void membership_change_that_would_lose_the_quorum_is_rejected() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(5).isolate(4).isolate(5).runFor(2 * ScriptedCluster.TIMEOUT);
 
-        scene.change(1, CHANGE, members("1 4 5"));
+        cluster.changeMembership(1, CHANGE, parseMembers("1 4 5"));
 
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("[1, 4, 5]", "[4, 5]");
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1 2 3 4 5"));
+        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[1, 4, 5]", "[4, 5]");
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2 3 4 5"));
     }
 
     @Test
-    void groupKeepsAtLeastOneVoterWhoMayLead() {
-        Scene scene = Scene.led(1);
-        scene.change(1, CHANGE, members("learners 1"));
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("at least one voter");
+    void membership_without_voters_is_rejected() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(1);
+        cluster.changeMembership(1, CHANGE, parseMembers("learners 1"));
+        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("at least one voter");
     }
 
     @Test
-    void someVoterMustBeWantedAsLeader() {
-        Scene scene = Scene.led(3);
-        scene.change(1, CHANGE, withPriorities("1 2 learners 3", 0, 0, 5));
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("no member could become the leader");
+    void membership_in_which_all_voters_have_priority_zero_is_rejected() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.changeMembership(1, CHANGE, withPriorities("1 2 learners 3", 0, 0, 5));
+        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("no member could become the leader");
 
-        scene.change(1, 2, withPriorities("1 2 learners 3", 1, 0, 0)).settle();
-        assertThat(scene.actor(1).changes).containsEntry(2L, "NONE: done");
+        cluster.changeMembership(1, 2, withPriorities("1 2 learners 3", 1, 0, 0))
+                .runUntilIdle();
+        assertThat(cluster.member(1).changes).containsEntry(2L, "NONE: done");
     }
 
     private static Configuration withPriorities(String words, int... priorities) {
-        Configuration plain = members(words);
+        Configuration plain = parseMembers(words);
         List<Member> members = new ArrayList<>();
         for (Member member : plain.members()) {
             members.add(new Member(member.id(), member.address(), member.incarnation(), priorities[members.size()]));
@@ -280,276 +296,301 @@ class MembershipScenariosTest {
     }
 
     @Test
-    void onlyTheLeaderChangesTheMembership() {
-        Scene scene = Scene.led(3).change(2, CHANGE, members("1 2"));
-        assertThat(end(scene, 2)).startsWith("NOT_LEADER").contains("is not the leader");
+    void only_the_leader_changes_the_membership() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).changeMembership(2, CHANGE, parseMembers("1 2"));
+        assertThat(changeResult(cluster, 2)).startsWith("NOT_LEADER").contains("is not the leader");
     }
 
     @Test
-    void quorumOfThoseWhoVoteNowIsNeededToo() {
-        Scene scene = Scene.led(5).isolate(3).isolate(4).isolate(5).elapse(Scene.E + Scene.HEARTBEAT);
-        scene.change(1, CHANGE, members("1 2"));
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("[3, 4, 5]");
+    void membership_change_needs_a_quorum_of_the_current_voters() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(5)
+                .isolate(3)
+                .isolate(4)
+                .isolate(5)
+                .runFor(ScriptedCluster.TIMEOUT + ScriptedCluster.HEARTBEAT);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2"));
+        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[3, 4, 5]");
     }
 
     @Test
-    void whoIsUnderRepairMakesNoQuorum() {
-        Scene scene = Scene.of("1: 1\n2: 1\n3 doubt: 1")
-                .drop(ForwardProposals.class::isInstance)
+    void member_in_repair_does_not_count_toward_the_quorum_for_a_membership_change() {
+        ScriptedCluster cluster = ScriptedCluster.of("1: 1\n2: 1\n3 doubt: 1")
+                .dropMessages(ForwardProposals.class::isInstance)
                 .elect(1)
-                .elapse(Scene.E);
-        scene.change(1, CHANGE, members("1 3"));
-        assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("[3]", "in repair mode");
+                .runFor(ScriptedCluster.TIMEOUT);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 3"));
+        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[3]", "in repair mode");
     }
 
     @Test
-    void nobodyIsPromotedBeforeTheStepBeforeIsCommitted() {
-        Scene scene = Scene.led(3).newcomer(4);
-        scene.hold(m -> m instanceof AppendEntriesReply && m.from() < 4);
-        scene.change(1, CHANGE, members("1 2 3 4")).elapse(Scene.HEARTBEAT);
-        assertThat(scene.core(4).lastIndex()).isEqualTo(scene.core(1).lastIndex());
-        assertThat(scene.core(1).configuration().isVoter(4)).isFalse();
+    void learner_is_not_promoted_before_its_addition_is_committed() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).startNewMember(4);
+        cluster.holdMessages(m -> m instanceof AppendEntriesReply && m.from() < 4);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(4).lastIndex()).isEqualTo(cluster.core(1).lastIndex());
+        assertThat(cluster.core(1).configuration().isVoter(4)).isFalse();
 
-        scene.heal().elapse(2 * Scene.E);
-        assertThat(end(scene, 1)).isEqualTo("NONE: done");
+        cluster.healNetwork().runFor(2 * ScriptedCluster.TIMEOUT);
+        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
-    void changeWaitsWhileNewcomersCatchUp() {
-        Scene scene = Scene.led(3);
-        scene.change(1, CHANGE, members("1 2 3 4")).settle().change(1, 2, members("1 2"));
-        assertThat(scene.actor(1).changes.get(2L)).contains("membership change is in progress");
+    void second_membership_change_is_rejected_while_learners_catch_up() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4"))
+                .runUntilIdle()
+                .changeMembership(1, 2, parseMembers("1 2"));
+        assertThat(cluster.member(1).changes.get(2L)).contains("membership change is in progress");
     }
 
     @Test
-    void jointConfigurationIsNotLeftBeforeItIsCommitted() {
-        Scene scene = Scene.led(4).drop(AppendEntriesReply.class::isInstance);
-        scene.propose(1).change(1, CHANGE, members("1 2")).settle();
-        scene.acknowledge(2, 1, 2).acknowledge(3, 1, 2);
-        assertThat(scene.core(1).commitIndex()).isEqualTo(2);
-        assertThat(scene.core(1).configuration().isJoint()).isTrue();
-        assertThat(scene.core(1).lastIndex()).isEqualTo(3);
+    void joint_configuration_is_not_left_before_it_is_committed() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4).dropMessages(AppendEntriesReply.class::isInstance);
+        cluster.propose(1).changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
+        cluster.acknowledge(2, 1, 2).acknowledge(3, 1, 2);
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(2);
+        assertThat(cluster.core(1).configuration().isJoint()).isTrue();
+        assertThat(cluster.core(1).lastIndex()).isEqualTo(3);
     }
 
     @Test
-    void commitmentOfAConfigurationIsToldOnce() {
-        Scene scene = Scene.led(3).drop(m -> m instanceof AppendEntriesReply);
-        scene.propose(1).change(1, CHANGE, members("1 2")).settle();
-        scene.deliver(new Heartbeat(1, 2, 1, 2, 0, scene.now()));
-        assertThat(scene.core(2).commitIndex()).isEqualTo(2);
-        assertThat(scene.actor(2).configurations).doesNotContain("[1, 2] committed");
+    void committed_configuration_is_reported_once() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(m -> m instanceof AppendEntriesReply);
+        cluster.propose(1).changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
+        cluster.deliver(new Heartbeat(1, 2, 1, 2, 0, cluster.now()));
+        assertThat(cluster.core(2).commitIndex()).isEqualTo(2);
+        assertThat(cluster.member(2).configurations).doesNotContain("[1, 2] committed");
 
-        scene.heal().elapse(Scene.HEARTBEAT).propose(1).elapse(Scene.HEARTBEAT);
-        assertThat(scene.actor(2).configurations).containsOnlyOnce("[1, 2] committed");
+        cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT).propose(1).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(2).configurations).containsOnlyOnce("[1, 2] committed");
     }
 
     @Test
-    void entriesThatAreCutOffWithoutAConfigurationChangeNoMembership() {
-        Scene scene = Scene.of("1 term=2: 1 2\n2: 1 1 1\n3 term=2: 1").elect(1).elapse(Scene.HEARTBEAT);
-        assertThat(scene.log(2)).isEqualTo("1 2 3 |");
-        assertThat(scene.actor(2).configurations).isEmpty();
+    void truncating_ordinary_entries_reports_no_configuration_change() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 2\n2: 1 1 1\n3 term=2: 1")
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.formatLog(2)).isEqualTo("1 2 3 |");
+        assertThat(cluster.member(2).configurations).isEmpty();
     }
 
     @Test
-    void newcomerThatTakesItsTimeIsWaitedFor() {
-        Scene scene = Scene.led(3).newcomer(4).hold(m -> m instanceof AppendEntriesReply && m.from() == 4);
-        scene.change(1, CHANGE, members("1 2 3 4")).elapse(8 * Scene.E);
-        assertThat(end(scene, 1)).isEqualTo("in progress");
-        scene.heal().elapse(2 * Scene.E);
-        assertThat(end(scene, 1)).isEqualTo("NONE: done");
+    void membership_change_waits_for_a_slow_new_member() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .startNewMember(4)
+                .holdMessages(m -> m instanceof AppendEntriesReply && m.from() == 4);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(8 * ScriptedCluster.TIMEOUT);
+        assertThat(changeResult(cluster, 1)).isEqualTo("in progress");
+        cluster.healNetwork().runFor(2 * ScriptedCluster.TIMEOUT);
+        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
-    void oneChangeAtATime() {
-        Scene scene = Scene.led(3);
-        scene.drop(AppendEntries.class::isInstance);
-        scene.change(1, CHANGE, members("1 2"));
-        long last = scene.core(1).lastIndex();
+    void concurrent_membership_change_is_rejected() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.dropMessages(AppendEntries.class::isInstance);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2"));
+        long last = cluster.core(1).lastIndex();
 
-        scene.change(1, 2, members("1 3"));
+        cluster.changeMembership(1, 2, parseMembers("1 3"));
 
-        assertThat(scene.actor(1).changes.get(2L)).contains("membership change is in progress");
-        assertThat(scene.core(1).lastIndex()).isEqualTo(last);
+        assertThat(cluster.member(1).changes.get(2L)).contains("membership change is in progress");
+        assertThat(cluster.core(1).lastIndex()).isEqualTo(last);
     }
 
     /** Covers the bug in single-server membership changes that Ongaro reported in 2015. */
     @Test
-    void leaderChangesNothingBeforeItsTermHasCommitted() {
-        Scene scene = Scene.of(4);
-        scene.drop(AppendEntries.class::isInstance).elect(1);
+    void membership_change_is_rejected_until_the_leader_commits_in_its_term() {
+        ScriptedCluster cluster = ScriptedCluster.of(4);
+        cluster.dropMessages(AppendEntries.class::isInstance).elect(1);
 
-        scene.change(1, CHANGE, members("1 2 3"));
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3"));
 
-        assertThat(end(scene, 1)).contains("has not committed an entry of its term");
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1 2 3 4"));
+        assertThat(changeResult(cluster, 1)).contains("has not committed an entry of its term");
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2 3 4"));
     }
 
     @Test
-    void sameMembershipTwiceAndThenAnother() {
-        Scene scene = Scene.led(3);
-        scene.change(1, 1, members("1 2 3")).settle();
-        scene.change(1, 2, members("1 2 3")).settle();
-        scene.change(1, 3, members("1 2")).settle();
+    void requesting_the_current_membership_succeeds_and_allows_later_changes() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.changeMembership(1, 1, parseMembers("1 2 3")).runUntilIdle();
+        cluster.changeMembership(1, 2, parseMembers("1 2 3")).runUntilIdle();
+        cluster.changeMembership(1, 3, parseMembers("1 2")).runUntilIdle();
 
-        assertThat(scene.actor(1).changes.values()).containsOnly("NONE: done");
-        assertThat(scene.core(2).configuration()).isEqualTo(members("1 2"));
+        assertThat(cluster.member(1).changes.values()).containsOnly("NONE: done");
+        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("1 2"));
     }
 
     @Test
-    void removalOfASilentVoterCommitsWhatWaitedForIt() {
-        Scene scene = Scene.led(2).isolate(2).elapse(Scene.E / 2).propose(1).settle();
-        assertThat(scene.log(1)).isEqualTo("1 | 1");
+    void removing_an_unresponsive_voter_commits_blocked_entries() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(2)
+                .isolate(2)
+                .runFor(ScriptedCluster.TIMEOUT / 2)
+                .propose(1)
+                .runUntilIdle();
+        assertThat(cluster.formatLog(1)).isEqualTo("1 | 1");
 
-        scene.change(1, CHANGE, members("1")).settle();
+        cluster.changeMembership(1, CHANGE, parseMembers("1")).runUntilIdle();
 
-        assertThat(scene.log(1)).isEqualTo("1 1 1 |");
-        assertThat(end(scene, 1)).isEqualTo("NONE: done");
+        assertThat(cluster.formatLog(1)).isEqualTo("1 1 1 |");
+        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
-    void removalOfASilentVoterCompletesTheReadThatWaitedForIt() {
-        Scene scene = Scene.led(2).isolate(2).elapse(Scene.E / 2).read(1, 7).settle();
-        assertThat(scene.actor(1).reads).isEmpty();
+    void removing_an_unresponsive_voter_completes_blocked_reads() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(2)
+                .isolate(2)
+                .runFor(ScriptedCluster.TIMEOUT / 2)
+                .read(1, 7)
+                .runUntilIdle();
+        assertThat(cluster.member(1).reads).isEmpty();
 
-        scene.change(1, CHANGE, members("1")).settle();
+        cluster.changeMembership(1, CHANGE, parseMembers("1")).runUntilIdle();
 
-        assertThat(scene.actor(1).reads).containsKey(7L);
+        assertThat(cluster.member(1).reads).containsKey(7L);
     }
 
     @Test
-    void leaderOfTwoRemovesItself() {
-        Scene scene = Scene.led(2);
+    void leader_can_remove_itself_from_a_two_member_group() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(2);
 
-        scene.change(1, CHANGE, members("2")).settle().elapse(3 * Scene.E);
+        cluster.changeMembership(1, CHANGE, parseMembers("2")).runUntilIdle().runFor(3 * ScriptedCluster.TIMEOUT);
 
-        assertThat(end(scene, 1)).isEqualTo("NONE: done");
-        assertThat(scene.leader()).isEqualTo(2);
-        assertThat(scene.core(2).configuration()).isEqualTo(members("2"));
+        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
+        assertThat(cluster.leader()).isEqualTo(2);
+        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("2"));
     }
 
     @Test
-    void leaderThatIsBeingRemovedDoesNotCountItself() {
-        Scene scene = Scene.led(3);
-        scene.drop(m -> m instanceof AppendEntriesReply && m.from() == 3);
+    void leader_that_is_being_removed_does_not_count_toward_the_quorum() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.dropMessages(m -> m instanceof AppendEntriesReply && m.from() == 3);
 
-        scene.change(1, CHANGE, members("2 3")).settle();
-        assertThat(scene.core(1).commitIndex())
+        cluster.changeMembership(1, CHANGE, parseMembers("2 3")).runUntilIdle();
+        assertThat(cluster.core(1).commitIndex())
                 .as("the new voters 2 and 3 must both acknowledge")
                 .isEqualTo(1);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
     @Test
-    void removedLeaderHandsOverAndKeepsSilent() {
-        Scene scene = Scene.led(3);
-        scene.change(1, CHANGE, members("2 3")).settle();
+    void removed_leader_transfers_leadership_and_never_campaigns() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.changeMembership(1, CHANGE, parseMembers("2 3")).runUntilIdle();
 
-        assertThat(scene.sent(TimeoutNow.class)).hasSize(1);
-        assertThat(scene.leader()).isIn(2L, 3L);
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
-        scene.forget().elapse(10 * Scene.E);
-        assertThat(scene.sent).noneMatch(m -> m.from() == 1 && m instanceof Heartbeat);
-        assertThat(scene.sent(RequestPreVote.class)).noneMatch(m -> m.from() == 1);
-        scene.propose(1);
-        assertThat(scene.core(2).commitIndex()).isEqualTo(scene.core(3).commitIndex());
+        assertThat(cluster.sentMessages(TimeoutNow.class)).hasSize(1);
+        assertThat(cluster.leader()).isIn(2L, 3L);
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
+        cluster.clearSentMessages().runFor(10 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sent).noneMatch(m -> m.from() == 1 && m instanceof Heartbeat);
+        assertThat(cluster.sentMessages(RequestPreVote.class)).noneMatch(m -> m.from() == 1);
+        cluster.propose(1);
+        assertThat(cluster.core(2).commitIndex()).isEqualTo(cluster.core(3).commitIndex());
     }
 
     @Test
-    void removedMemberHearsOfItOnce() {
-        Scene scene = Scene.led(3);
-        scene.change(1, CHANGE, members("1 2")).settle();
+    void removed_member_gets_no_messages_after_learning_of_its_removal() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
 
-        assertThat(scene.core(3).configuration()).isEqualTo(members("1 2"));
-        assertThat(scene.actor(3).configurations).contains("[1, 2] committed");
-        scene.elapse(Scene.HEARTBEAT).forget().elapse(10 * Scene.E);
-        assertThat(scene.sent).noneMatch(m -> m.to() == 3 || m.from() == 3);
+        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.member(3).configurations).contains("[1, 2] committed");
+        cluster.runFor(ScriptedCluster.HEARTBEAT).clearSentMessages().runFor(10 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sent).noneMatch(m -> m.to() == 3 || m.from() == 3);
     }
 
     @Test
-    void removedMemberThatDidNotHearOfItDisturbsNobody() {
-        Scene scene = Scene.led(3)
+    void member_unaware_of_its_removal_does_not_disrupt_the_leader() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .isolate(3)
-                .change(1, CHANGE, members("1 2"))
-                .settle()
-                .elapse(5 * Scene.E);
-        scene.heal();
-        long term = scene.core(1).term();
+                .changeMembership(1, CHANGE, parseMembers("1 2"))
+                .runUntilIdle()
+                .runFor(5 * ScriptedCluster.TIMEOUT);
+        cluster.healNetwork();
+        long term = cluster.core(1).term();
 
         for (int i = 0; i < 20; i++) {
-            scene.elapse(Scene.HEARTBEAT).timeout(3).settle();
+            cluster.runFor(ScriptedCluster.HEARTBEAT).expireTimer(3).runUntilIdle();
         }
 
-        assertThat(scene.core(1).term()).isEqualTo(term);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-        assertThat(scene.core(3).explain(scene.now()))
+        assertThat(cluster.core(1).term()).isEqualTo(term);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        assertThat(cluster.core(3).explain(cluster.now()))
                 .contains("member 1 rejected the vote request: this member is not in the group, or was removed"
                         + " from it");
     }
 
     @Test
-    void learnerThatDoesNotKnowOfItsPromotionVotes() {
-        Scene scene = Scene.led(2).newcomer(3);
-        scene.drop(m -> m.to() == 3
+    void learner_that_does_not_know_of_its_promotion_votes() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(2).startNewMember(3);
+        cluster.dropMessages(m -> m.to() == 3
                 && m instanceof AppendEntries append
                 && append.entries().stream().anyMatch(entry -> entry.index() > 2));
-        scene.change(1, CHANGE, members("1 2 3")).settle();
-        assertThat(scene.core(2).configuration().voters()).containsExactly(1L, 2L, 3L);
-        assertThat(scene.core(3).configuration().isVoter(3)).isFalse();
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3")).runUntilIdle();
+        assertThat(cluster.core(2).configuration().voters()).containsExactly(1L, 2L, 3L);
+        assertThat(cluster.core(3).configuration().isVoter(3)).isFalse();
 
-        scene.heal().crash(1).elect(2);
+        cluster.healNetwork().crash(1).elect(2);
 
-        assertThat(scene.core(3).configuration().isVoter(3)).isTrue();
+        assertThat(cluster.core(3).configuration().isVoter(3)).isTrue();
     }
 
     @Test
-    void configurationIsInForceBeforeItIsCommittedOrApplied() {
-        Scene scene = Scene.led(3);
-        scene.actor(2).applyHeld = true;
-        scene.change(1, CHANGE, members("1 2")).settle().crash(3).crash(1);
-
-        scene.timeout(2).settle();
-        assertThat(scene.role(2)).as("member 2 also needs the vote of member 1").isEqualTo("PRE_CANDIDATE");
-        assertThat(scene.core(2).configuration()).isEqualTo(members("1 2"));
-    }
-
-    @Test
-    void configurationThatIsCutOffIsNoLongerInForce() {
-        Scene scene = Scene.led(3).isolate(1);
-        scene.change(1, CHANGE, members("1 2"));
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1 2"));
-
-        scene.elect(2).heal().elapse(2 * Scene.HEARTBEAT);
-
-        assertThat(scene.core(1).configuration()).isEqualTo(members("1 2 3"));
-        assertThat(end(scene, 1)).startsWith("NOT_LEADER");
-    }
-
-    @Test
-    void memberWhoseRemovalIsCutOffStandsAgain() {
-        Scene scene = Scene.led(5);
-        scene.drop(m -> m instanceof AppendEntries && m.to() != 5)
-                .change(1, CHANGE, members("1 2 3 4"))
-                .settle()
+    void configuration_is_active_before_it_is_committed_or_applied() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.member(2).applyPaused = true;
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2"))
+                .runUntilIdle()
+                .crash(3)
                 .crash(1);
-        assertThat(scene.core(5).configuration()).isEqualTo(members("1 2 3 4"));
 
-        scene.heal().elect(2).elapse(Scene.HEARTBEAT);
-        assertThat(scene.actor(5).configurations).last().isEqualTo("[1, 2, 3, 4, 5] committed");
-        assertThat(scene.isolate(5).elapse(3 * Scene.E).role(5)).isEqualTo("PRE_CANDIDATE");
+        cluster.expireTimer(2).runUntilIdle();
+        assertThat(cluster.role(2))
+                .as("member 2 also needs the vote of member 1")
+                .isEqualTo("PRE_CANDIDATE");
+        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("1 2"));
+    }
+
+    @Test
+    void truncated_configuration_is_rolled_back() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(1);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2"));
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2"));
+
+        cluster.elect(2).healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2 3"));
+        assertThat(changeResult(cluster, 1)).startsWith("NOT_LEADER");
+    }
+
+    @Test
+    void member_campaigns_again_after_its_removal_entry_is_truncated() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(5);
+        cluster.dropMessages(m -> m instanceof AppendEntries && m.to() != 5)
+                .changeMembership(1, CHANGE, parseMembers("1 2 3 4"))
+                .runUntilIdle()
+                .crash(1);
+        assertThat(cluster.core(5).configuration()).isEqualTo(parseMembers("1 2 3 4"));
+
+        cluster.healNetwork().elect(2).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(5).configurations).last().isEqualTo("[1, 2, 3, 4, 5] committed");
+        assertThat(cluster.isolate(5).runFor(3 * ScriptedCluster.TIMEOUT).role(5))
+                .isEqualTo("PRE_CANDIDATE");
     }
 
     /** The promotion is the last message that the learner receives, so it must start the election timer. */
     @Test
-    void learnerThatGetsItsVoteStandsWhenItsLeaderIsGone() {
-        Scene scene = Scene.of("1:\n2:\n3 learner:").elect(1).elapse(Scene.HEARTBEAT);
-        scene.change(1, CHANGE, members("1 2 3"))
-                .drop(m -> m.to() == 3 && !(m instanceof AppendEntries append && hasEntries(append)))
-                .settle()
+    void promoted_learner_campaigns_when_the_leader_fails() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1:\n2:\n3 learner:").elect(1).runFor(ScriptedCluster.HEARTBEAT);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2 3"))
+                .dropMessages(m -> m.to() == 3 && !(m instanceof AppendEntries append && hasEntries(append)))
+                .runUntilIdle()
                 .crash(1)
                 .crash(2);
-        assertThat(scene.core(3).configuration()).isEqualTo(members("1 2 3"));
+        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2 3"));
 
-        assertThat(scene.elapse(3 * Scene.E).role(3)).isEqualTo("PRE_CANDIDATE");
+        assertThat(cluster.runFor(3 * ScriptedCluster.TIMEOUT).role(3)).isEqualTo("PRE_CANDIDATE");
     }
 
     private static boolean hasEntries(AppendEntries append) {
@@ -557,184 +598,203 @@ class MembershipScenariosTest {
     }
 
     @Test
-    void learnerAndVoterInTurns() {
-        Scene scene = Scene.led(3);
+    void member_can_be_demoted_and_promoted_repeatedly() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         for (int i = 0; i < 5; i++) {
-            scene.change(1, CHANGE, members("1 2 learners 3")).settle();
-            assertThat(scene.role(3)).isEqualTo("LEARNER");
-            scene.change(1, CHANGE, members("1 2 3")).settle().propose(1).elapse(Scene.HEARTBEAT);
-            assertThat(scene.log(3)).isEqualTo(scene.log(1));
+            cluster.changeMembership(1, CHANGE, parseMembers("1 2 learners 3")).runUntilIdle();
+            assertThat(cluster.role(3)).isEqualTo("LEARNER");
+            cluster.changeMembership(1, CHANGE, parseMembers("1 2 3"))
+                    .runUntilIdle()
+                    .propose(1)
+                    .runFor(ScriptedCluster.HEARTBEAT);
+            assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(1));
         }
-        assertThat(scene.core(3).configuration()).isEqualTo(members("1 2 3"));
+        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2 3"));
     }
 
     @Test
-    void freshVoterCountsAsHeard() {
-        Scene scene = Scene.led(1).newcomer(2);
-        scene.change(1, CHANGE, members("1 2")).settle();
-        scene.isolate(2).elapse(Scene.E - Scene.HEARTBEAT);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+    void leader_does_not_step_down_immediately_if_a_new_voter_is_unreachable() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(1).startNewMember(2);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
+        cluster.isolate(2).runFor(ScriptedCluster.TIMEOUT - ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
 
-        scene.elapse(3 * Scene.E);
-        assertThat(scene.role(1)).isNotEqualTo("LEADER");
+        cluster.runFor(3 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.role(1)).isNotEqualTo("LEADER");
     }
 
     /** A member that is added again may have a new disk. */
     @Test
-    void who_is_added_again_is_asked_anew_what_it_has() {
-        Scene scene = Scene.led(4).propose(1).settle().isolate(4);
-        scene.change(1, 1, members("1 2 3")).settle();
-        Progress gone = scene.actor(1).progressOf(4);
-        Progress stays = scene.actor(1).progressOf(2);
-        long removedAt = gone.leavesAt;
+    void replication_progress_is_reset_when_a_member_is_added_again() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(4).propose(1).runUntilIdle().isolate(4);
+        cluster.changeMembership(1, 1, parseMembers("1 2 3")).runUntilIdle();
+        Progress removed = cluster.member(1).progressOf(4);
+        Progress remaining = cluster.member(1).progressOf(2);
+        long removedAt = removed.removalIndex;
         assertThat(removedAt).isEqualTo(3);
 
-        scene.change(1, 2, members("1 2 3 learners 5")).settle();
-        assertThat(scene.actor(1).progressOf(4).leavesAt).isEqualTo(removedAt);
+        cluster.changeMembership(1, 2, parseMembers("1 2 3 learners 5")).runUntilIdle();
+        assertThat(cluster.member(1).progressOf(4).removalIndex).isEqualTo(removedAt);
 
-        scene.change(1, 3, members("1 2 3 4 learners 5"));
-        assertThat(scene.actor(1).progressOf(4).isLeaving()).isFalse();
-        assertThat(scene.actor(1).progressOf(4).matchIndex()).isZero();
-        assertThat(scene.actor(1).progressOf(2)).isSameAs(stays);
+        cluster.changeMembership(1, 3, parseMembers("1 2 3 4 learners 5"));
+        assertThat(cluster.member(1).progressOf(4).isBeingRemoved()).isFalse();
+        assertThat(cluster.member(1).progressOf(4).matchIndex()).isZero();
+        assertThat(cluster.member(1).progressOf(2)).isSameAs(remaining);
     }
 
     @Test
-    void a_removed_member_that_is_silent_is_spoken_to_for_a_while() {
-        Scene scene = Scene.led(4).isolate(4).hold(AppendEntriesReply.class::isInstance);
-        scene.change(1, 1, members("1 2 3")).elapse(6 * Scene.E).forget().elapse(Scene.E);
-        assertThat(scene.sent(Heartbeat.class, 4)).as("not committed").isNotEmpty();
+    void unresponsive_removed_member_gets_heartbeats_for_a_grace_period() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(4).isolate(4).holdMessages(AppendEntriesReply.class::isInstance);
+        cluster.changeMembership(1, 1, parseMembers("1 2 3"))
+                .runFor(6 * ScriptedCluster.TIMEOUT)
+                .clearSentMessages()
+                .runFor(ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sentMessages(Heartbeat.class, 4)).as("not committed").isNotEmpty();
 
-        scene.heal().isolate(4).elapse(3 * Scene.E).forget().elapse(Scene.E / 2);
-        assertThat(scene.sent(Heartbeat.class, 4)).isNotEmpty();
-        scene.elapse(Scene.E).forget().elapse(2 * Scene.E);
-        assertThat(scene.sent(Heartbeat.class, 4)).isEmpty();
+        cluster.healNetwork()
+                .isolate(4)
+                .runFor(3 * ScriptedCluster.TIMEOUT)
+                .clearSentMessages()
+                .runFor(ScriptedCluster.TIMEOUT / 2);
+        assertThat(cluster.sentMessages(Heartbeat.class, 4)).isNotEmpty();
+        cluster.runFor(ScriptedCluster.TIMEOUT).clearSentMessages().runFor(2 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sentMessages(Heartbeat.class, 4)).isEmpty();
     }
 
     @Test
-    void nobody_is_removed_by_what_is_not_committed() {
-        Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance);
-        scene.change(1, CHANGE, members("1 2")).settle();
-        assertThat(scene.core(3).configuration()).isEqualTo(members("1 2"));
-        assertThat(scene.core(3).isRemoved()).isFalse();
+    void member_considers_itself_removed_only_after_the_removal_commits() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(AppendEntriesReply.class::isInstance);
+        cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
+        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.core(3).isRemoved()).isFalse();
 
-        scene.heal().elapse(Scene.HEARTBEAT);
-        assertThat(scene.core(3).isRemoved()).isTrue();
-        scene.actor(3).compact(scene.core(3).lastIndex());
-        assertThat(scene.core(3).isRemoved())
+        cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(3).isRemoved()).isTrue();
+        cluster.member(3).compact(cluster.core(3).lastIndex());
+        assertThat(cluster.core(3).isRemoved())
                 .as("still removed after compaction")
                 .isTrue();
     }
 
     /** The member waits five election timeouts, in case a leader adds it again. */
     @Test
-    void who_is_removed_is_told_when_nobody_has_spoken_to_it_for_a_while() {
-        Scene scene = Scene.led(4).change(1, 1, members("1 2 3")).settle();
-        scene.elapse(5 * Scene.E - Scene.HEARTBEAT);
-        assertThat(scene.actor(4).removedBy).isEmpty();
-        scene.elapse(5 * Scene.E);
-        assertThat(scene.actor(4).removedBy).containsExactly(0L);
+    void removal_is_reported_after_a_grace_period_without_leader_contact() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4)
+                .changeMembership(1, 1, parseMembers("1 2 3"))
+                .runUntilIdle();
+        cluster.runFor(5 * ScriptedCluster.TIMEOUT - ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(4).removedBy).isEmpty();
+        cluster.runFor(5 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.member(4).removedBy).containsExactly(0L);
     }
 
     @Test
-    void who_is_removed_is_told() {
-        Scene scene = Scene.led(4);
-        scene.change(1, 1, Figure.members("1 2 3")).elapse(10 * Scene.E);
+    void removed_follower_reports_its_removal() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4);
+        cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("1 2 3")).runFor(10 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.actor(4).removedBy).hasSize(1);
-        assertThat(scene.core(4).explain(scene.now())).first().asString().contains("was removed from the group");
+        assertThat(cluster.member(4).removedBy).hasSize(1);
+        assertThat(cluster.core(4).explain(cluster.now())).first().asString().contains("was removed from the group");
     }
 
     @Test
-    void a_leader_that_removes_itself_is_told() {
-        Scene scene = Scene.led(4);
-        scene.change(1, 1, Figure.members("2 3 4")).elapse(10 * Scene.E);
+    void leader_that_removes_itself_reports_its_removal() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4);
+        cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("2 3 4")).runFor(10 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.actor(1).removedBy).hasSize(1);
+        assertThat(cluster.member(1).removedBy).hasSize(1);
     }
 
     @Test
-    void who_is_added_again_soon_is_not_told_that_it_was_removed() {
-        Scene scene = Scene.led(4);
-        scene.change(1, 1, members("1 2 3")).settle().elapse(4 * Scene.E);
-        assertThat(scene.core(4).configuration()).isEqualTo(members("1 2 3"));
-        scene.change(1, 2, members("1 2 3 4")).elapse(4 * Scene.E);
+    void removal_is_not_reported_if_the_member_is_soon_added_again() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4);
+        cluster.changeMembership(1, 1, parseMembers("1 2 3")).runUntilIdle().runFor(4 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.core(4).configuration()).isEqualTo(parseMembers("1 2 3"));
+        cluster.changeMembership(1, 2, parseMembers("1 2 3 4")).runFor(4 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.actor(4).removedBy).isEmpty();
-        assertThat(scene.core(4).isRemoved()).isFalse();
+        assertThat(cluster.member(4).removedBy).isEmpty();
+        assertThat(cluster.core(4).isRemoved()).isFalse();
     }
 
     @Test
-    void who_was_away_when_it_was_removed_is_told_when_it_comes_back() {
-        Scene scene = Scene.led(4).isolate(4);
-        scene.change(1, 1, Figure.members("1 2 3")).elapse(10 * Scene.E);
-        assertThat(scene.actor(4).removedBy).isEmpty();
+    void member_removed_during_a_partition_is_notified_when_it_reconnects() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4).isolate(4);
+        cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("1 2 3")).runFor(10 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.member(4).removedBy).isEmpty();
 
-        scene.heal().elapse(5 * Scene.E);
-        assertThat(scene.actor(4).removedBy).containsExactly(1L);
+        cluster.healNetwork().runFor(5 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.member(4).removedBy).containsExactly(1L);
     }
 
     @Test
-    void only_the_leader_of_its_term_tells_a_member_that_it_was_removed() {
-        Scene scene = Scene.led(4).isolate(4).timeout(4);
-        scene.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.LEADER_ALIVE, 1));
-        scene.deliver(new RequestPreVoteReply(2, 4, 1, Refusal.REMOVED, 1));
-        scene.deliver(new RequestPreVoteReply(1, 4, 0, Refusal.REMOVED, 1));
-        assertThat(scene.core(4).isRemoved()).isFalse();
-        assertThat(scene.actor(4).removedBy).isEmpty();
+    void removal_notice_is_accepted_only_from_the_leader_of_the_current_term() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4).isolate(4).expireTimer(4);
+        cluster.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.LEADER_ALIVE, 1));
+        cluster.deliver(new RequestPreVoteReply(2, 4, 1, Refusal.REMOVED, 1));
+        cluster.deliver(new RequestPreVoteReply(1, 4, 0, Refusal.REMOVED, 1));
+        assertThat(cluster.core(4).isRemoved()).isFalse();
+        assertThat(cluster.member(4).removedBy).isEmpty();
 
-        scene.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.REMOVED, 1));
-        scene.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.REMOVED, 1));
-        assertThat(scene.core(4).isRemoved()).isTrue();
-        assertThat(scene.actor(4).removedBy).containsExactly(1L);
-        assertThat(scene.core(4).nextDeadlineNanos())
+        cluster.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.REMOVED, 1));
+        cluster.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.REMOVED, 1));
+        assertThat(cluster.core(4).isRemoved()).isTrue();
+        assertThat(cluster.member(4).removedBy).containsExactly(1L);
+        assertThat(cluster.core(4).nextDeadlineNanos())
                 .as("a removed member rarely campaigns")
-                .isGreaterThanOrEqualTo(scene.now() + 64 * Scene.E);
+                .isGreaterThanOrEqualTo(cluster.now() + 64 * ScriptedCluster.TIMEOUT);
     }
 
     @Test
-    void who_never_had_a_vote_is_not_told_that_it_was_removed() {
-        Scene scene = Scene.led(3).newcomer(4);
-        scene.deliver(new RequestPreVoteReply(1, 4, 0, Refusal.REMOVED, 1));
-        assertThat(scene.actor(4).removedBy).isEmpty();
+    void removal_is_not_reported_for_a_member_that_never_was_a_voter() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).startNewMember(4);
+        cluster.deliver(new RequestPreVoteReply(1, 4, 0, Refusal.REMOVED, 1));
+        assertThat(cluster.member(4).removedBy).isEmpty();
     }
 
     /** The entry that adds the member is lost in a leader change. The next leader may still add it. */
     @Test
-    void a_newcomer_that_never_was_a_member_is_not_taken_for_a_removed_one() {
-        Scene scene = Scene.led(3).newcomer(4);
-        scene.cut(1, 2).cut(1, 3).change(1, 1, Figure.members("1 2 3 4")).elapse(5 * Scene.E);
-        scene.heal().elapse(10 * Scene.E);
+    void new_member_whose_addition_was_lost_is_not_reported_as_removed() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).startNewMember(4);
+        cluster.cutLink(1, 2)
+                .cutLink(1, 3)
+                .changeMembership(1, 1, ClusterDiagram.parseMembers("1 2 3 4"))
+                .runFor(5 * ScriptedCluster.TIMEOUT);
+        cluster.healNetwork().runFor(10 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.core(2).configuration().contains(4)).isFalse();
-        assertThat(scene.actor(4).removedBy).isEmpty();
+        assertThat(cluster.core(2).configuration().contains(4)).isFalse();
+        assertThat(cluster.member(4).removedBy).isEmpty();
     }
 
     @Test
-    void nothing_is_taken_from_a_member_that_has_no_part_in_the_group() {
-        Scene scene = Scene.led(4);
-        scene.change(1, 1, Figure.members("1 2 3")).propose(4).settle();
+    void proposals_from_a_removed_member_are_rejected() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4);
+        cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("1 2 3"))
+                .propose(4)
+                .runUntilIdle();
 
-        assertThat(scene.actor(4).refusedProposals.values()).containsExactly(Refusal.REMOVED);
+        assertThat(cluster.member(4).rejectedProposals.values()).containsExactly(Refusal.REMOVED);
     }
 
     /** Only the removed member has the newest configuration entry (dissertation §4.2.2, figure 4.6). */
     @Test
-    void memberRemovedByWhatIsNotCommittedStandsAndWins() {
-        Scene scene = Scene.led(2).isolate(2);
-        scene.change(1, CHANGE, members("2")).settle().restart(1);
-        assertThat(scene.core(1).configuration()).isEqualTo(members("2"));
+    void member_with_an_uncommitted_removal_can_campaign_and_finish_the_change() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(2).isolate(2);
+        cluster.changeMembership(1, CHANGE, parseMembers("2")).runUntilIdle().restart(1);
+        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("2"));
 
-        scene.heal().timeout(1).settle().elapse(3 * Scene.E);
+        cluster.healNetwork().expireTimer(1).runUntilIdle().runFor(3 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.core(2).configuration()).isEqualTo(members("2"));
-        assertThat(scene.leader()).isEqualTo(2);
-        assertThat(scene.log(2)).endsWith("|");
+        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("2"));
+        assertThat(cluster.leader()).isEqualTo(2);
+        assertThat(cluster.formatLog(2)).endsWith("|");
     }
 
     @Test
-    void a_joint_configuration_that_is_not_to_be_left_by_itself_stays_and_admits_no_other_change() {
-        Scene scene = Scene.of(3);
-        Configuration all = Figure.members("1 2 3");
+    void joint_configuration_without_auto_leave_stays_and_blocks_other_changes() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
+        Configuration all = ClusterDiagram.parseMembers("1 2 3");
         Configuration joint = new Configuration(
                 all.members(),
                 new TreeSet<>(List.of(1L, 2L)),
@@ -744,119 +804,133 @@ class MembershipScenariosTest {
                 false,
                 false);
         for (long id = 1; id <= 3; id++) {
-            scene.actor(id).base = new ConfigurationAt(EntryId.ZERO, joint);
-            scene.restart(id);
+            cluster.member(id).base = new ConfigurationAt(EntryId.ZERO, joint);
+            cluster.restart(id);
         }
-        QuietScenariosTest.nodesKnowEachOther(scene);
-        assertThat(scene.elect(1).elapse(10 * Scene.E).core(1).isQuiet()).isFalse();
+        QuiescenceScenariosTest.markAllNodesReachable(cluster);
+        assertThat(cluster.elect(1).runFor(10 * ScriptedCluster.TIMEOUT).core(1).isQuiesced())
+                .isFalse();
 
-        scene.change(1, 7, all);
+        cluster.changeMembership(1, 7, all);
 
-        assertThat(scene.core(1).configuration()).isEqualTo(joint);
-        assertThat(scene.actor(1).changes.get(7L)).contains("another membership change is in progress");
+        assertThat(cluster.core(1).configuration()).isEqualTo(joint);
+        assertThat(cluster.member(1).changes.get(7L)).contains("another membership change is in progress");
     }
 
     @Test
-    void a_newcomer_that_is_ready_waits_for_a_slower_one_as_long_as_that_answers() {
-        Scene scene = Scene.led(3).newcomer(4).newcomer(5).drop(m -> m instanceof AppendEntries && m.to() == 5);
-        scene.change(1, 7, Figure.members("1 2 3 4 5")).elapse(20 * Scene.E);
-        assertThat(scene.actor(1).changes).isEmpty();
+    void promotion_waits_for_the_slowest_responsive_learner() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .startNewMember(4)
+                .startNewMember(5)
+                .dropMessages(m -> m instanceof AppendEntries && m.to() == 5);
+        cluster.changeMembership(1, 7, ClusterDiagram.parseMembers("1 2 3 4 5")).runFor(20 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.member(1).changes).isEmpty();
 
-        scene.heal().elapse(Scene.E);
+        cluster.healNetwork().runFor(ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.actor(1).changes.get(7L)).isEqualTo("NONE: done");
+        assertThat(cluster.member(1).changes.get(7L)).isEqualTo("NONE: done");
     }
 
     @Test
-    void a_promotion_that_is_given_up_leaves_nothing_in_the_log() {
-        Scene scene = Scene.of("1:\n2:\n3:\n4 learner:").elect(1).elapse(Scene.HEARTBEAT);
-        scene.crash(4).propose(1).settle();
+    void aborted_promotion_appends_no_entries() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1:\n2:\n3:\n4 learner:").elect(1).runFor(ScriptedCluster.HEARTBEAT);
+        cluster.crash(4).propose(1).runUntilIdle();
 
-        scene.change(1, 7, Figure.members("1 2 3 4")).elapse(12 * Scene.E);
+        cluster.changeMembership(1, 7, ClusterDiagram.parseMembers("1 2 3 4")).runFor(12 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.actor(1).changes.get(7L)).contains("is not responding");
-        assertThat(scene.log(1)).isEqualTo("1 1 |");
+        assertThat(cluster.member(1).changes.get(7L)).contains("is not responding");
+        assertThat(cluster.formatLog(1)).isEqualTo("1 1 |");
     }
 
     @Test
-    void a_change_goes_on_at_once_when_the_leaders_own_disk_was_the_last_to_have_its_first_step() {
-        Scene scene = Scene.led(1).newcomer(2);
-        scene.actor(1).diskHeld = true;
-        scene.change(1, 7, Figure.members("1 2")).settle();
+    void membership_change_continues_as_soon_as_the_leaders_own_sync_completes() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(1).startNewMember(2);
+        cluster.member(1).diskPaused = true;
+        cluster.changeMembership(1, 7, ClusterDiagram.parseMembers("1 2")).runUntilIdle();
 
-        scene.actor(1).diskHeld = false;
-        scene.settle();
+        cluster.member(1).diskPaused = false;
+        cluster.runUntilIdle();
 
-        assertThat(scene.actor(1).changes.get(7L)).isEqualTo("NONE: done");
+        assertThat(cluster.member(1).changes.get(7L)).isEqualTo("NONE: done");
     }
 
     @Test
-    void configurations_are_forgotten_with_the_entries_that_brought_them() {
-        Scene scene = Scene.led(3)
-                .change(1, 7, Figure.members("1 2"))
-                .settle()
+    void compaction_discards_old_configurations() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .changeMembership(1, 7, ClusterDiagram.parseMembers("1 2"))
+                .runUntilIdle()
                 .propose(1)
-                .settle();
+                .runUntilIdle();
 
-        scene.actor(1).compact(3);
+        cluster.member(1).compact(3);
 
-        assertThat(scene.core(1).configurationAt(1).configuration()).isEqualTo(Figure.members("1 2"));
+        assertThat(cluster.core(1).configurationAt(1).configuration()).isEqualTo(ClusterDiagram.parseMembers("1 2"));
     }
 
     @Test
-    void who_knows_that_its_removal_is_committed_listens_for_a_while_and_then_wants_no_more_ticks() {
-        Scene scene = Scene.led(3)
-                .change(1, 7, Figure.members("1 2"))
-                .settle()
+    void removed_member_stops_its_timer_after_the_grace_period() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .changeMembership(1, 7, ClusterDiagram.parseMembers("1 2"))
+                .runUntilIdle()
                 .isolate(3)
-                .forget();
-        assertThat(scene.core(3).isRemoved()).isTrue();
-        assertThat(scene.elapse(10 * Scene.E).actor(3).removedBy).hasSize(1);
+                .clearSentMessages();
+        assertThat(cluster.core(3).isRemoved()).isTrue();
+        assertThat(cluster.runFor(10 * ScriptedCluster.TIMEOUT).member(3).removedBy)
+                .hasSize(1);
 
-        assertThat(scene.sent).noneMatch(message -> message.from() == 3);
-        assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.sent).noneMatch(message -> message.from() == 3);
+        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void who_restarts_behind_its_removal_does_not_stand_and_waits_some_timeouts_for_a_leader() {
-        Scene scene = Scene.led(3).change(1, 7, Figure.members("1 2")).settle().isolate(3);
-        scene.actor(3).hardState = new HardState(1, 1, 2);
+    void member_restarted_after_its_removal_waits_without_campaigning() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .changeMembership(1, 7, ClusterDiagram.parseMembers("1 2"))
+                .runUntilIdle()
+                .isolate(3);
+        cluster.member(3).hardState = new HardState(1, 1, 2);
 
-        scene.restart(3).forget();
+        cluster.restart(3).clearSentMessages();
 
-        assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(scene.now() + 5 * Scene.E);
-        assertThat(scene.timeout(3).sent).isEmpty();
+        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(cluster.now() + 5 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.expireTimer(3).sent).isEmpty();
     }
 
     @Test
-    void a_leader_that_has_removed_itself_says_that_this_is_committed_before_it_goes() {
-        Scene scene = Scene.led(3).drop(TimeoutNow.class::isInstance);
+    void removed_leader_sends_the_commit_index_before_stepping_down() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(TimeoutNow.class::isInstance);
 
-        scene.change(1, 7, Figure.members("2 3")).settle();
+        cluster.changeMembership(1, 7, ClusterDiagram.parseMembers("2 3")).runUntilIdle();
 
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
-        assertThat(scene.log(2)).isEqualTo("1 1 |");
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
+        assertThat(cluster.formatLog(2)).isEqualTo("1 1 |");
     }
 
     @Test
-    void a_leader_that_has_removed_itself_goes_though_nobody_is_fit_to_take_over() {
-        Scene scene = Scene.led(2).isolate(2).change(1, 7, Figure.members("2")).settle();
+    void removed_leader_steps_down_even_without_a_successor() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(2)
+                .isolate(2)
+                .changeMembership(1, 7, ClusterDiagram.parseMembers("2"))
+                .runUntilIdle();
 
-        scene.deliver(new AppendEntriesReply(2, 1, 1, true, 2, EntryId.ZERO, 0, scene.now(), 0, Standing.REFILLING));
+        cluster.deliver(
+                new AppendEntriesReply(2, 1, 1, true, 2, EntryId.ZERO, 0, cluster.now(), 0, Standing.REFILLING));
 
-        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
-        assertThat(scene.sent(TimeoutNow.class)).isEmpty();
+        assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
+        assertThat(cluster.sentMessages(TimeoutNow.class)).isEmpty();
     }
 
     @Test
-    void a_learner_does_not_stand_while_a_change_is_open() {
-        Scene scene = Scene.of("1:\n2:\n3:\n4 learner:").elect(1).elapse(Scene.HEARTBEAT);
+    void learner_does_not_campaign_during_an_uncommitted_membership_change() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1:\n2:\n3:\n4 learner:").elect(1).runFor(ScriptedCluster.HEARTBEAT);
 
-        scene.drop(AppendEntriesReply.class::isInstance)
-                .change(1, 7, Figure.members("1 2 learners 4"))
-                .settle();
+        cluster.dropMessages(AppendEntriesReply.class::isInstance)
+                .changeMembership(1, 7, ClusterDiagram.parseMembers("1 2 learners 4"))
+                .runUntilIdle();
 
-        assertThat(scene.log(4)).isEqualTo("1 | 1");
-        assertThat(scene.core(4).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.formatLog(4)).isEqualTo("1 | 1");
+        assertThat(cluster.core(4).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Given.voteAnswer;
+import static io.fairlead.raft.core.Fixtures.requestVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntries;
@@ -14,138 +14,152 @@ import org.junit.jupiter.api.Test;
 
 /** Tests election priorities. */
 class PriorityScenariosTest {
-    private static Scene preferring3() {
-        return Scene.of("1 priority=1:\n2 priority=1:\n3 priority=5:");
+    private static ScriptedCluster clusterPreferringMember3() {
+        return ScriptedCluster.of("1 priority=1:\n2 priority=1:\n3 priority=5:");
     }
 
     @Test
-    void whoIsWantedMoreWaitsLess() {
-        Scene scene = preferring3().isolate(1).isolate(3);
+    void lower_priority_member_has_a_longer_first_election_timeout() {
+        ScriptedCluster cluster = clusterPreferringMember3().isolate(1).isolate(3);
         for (int draw = 0; draw < 50; draw++) {
-            scene.restart(1).restart(3);
-            assertThat(wait(scene, 1)).isBetween(3 * Scene.E / 2, 5 * Scene.E / 2 - 1);
-            assertThat(wait(scene, 3)).isBetween(Scene.E, 2 * Scene.E - 1);
+            cluster.restart(1).restart(3);
+            assertThat(nanosUntilTimeout(cluster, 1))
+                    .isBetween(3 * ScriptedCluster.TIMEOUT / 2, 5 * ScriptedCluster.TIMEOUT / 2 - 1);
+            assertThat(nanosUntilTimeout(cluster, 3))
+                    .isBetween(ScriptedCluster.TIMEOUT, 2 * ScriptedCluster.TIMEOUT - 1);
         }
         for (int draw = 0; draw < 50; draw++) {
-            scene.timeout(1);
-            assertThat(wait(scene, 1)).isBetween(Scene.E, 2 * Scene.E - 1);
+            cluster.expireTimer(1);
+            assertThat(nanosUntilTimeout(cluster, 1))
+                    .isBetween(ScriptedCluster.TIMEOUT, 2 * ScriptedCluster.TIMEOUT - 1);
         }
     }
 
-    private static long wait(Scene scene, long id) {
-        return scene.core(id).nextDeadlineNanos() - scene.now();
+    private static long nanosUntilTimeout(ScriptedCluster cluster, long id) {
+        return cluster.core(id).nextDeadlineNanos() - cluster.now();
     }
 
     @Test
-    void priorityZeroNeverAsksForVotes() {
-        Scene scene = Scene.of("1 priority=0:\n2:\n3:").pass(10 * Scene.E).tick(1);
-        scene.deliver(new TimeoutNow(2, 1, 0)).settle();
-        assertThat(scene.sent).isEmpty();
-        assertThat(scene.core(1).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    void member_with_priority_zero_never_requests_votes() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 priority=0:\n2:\n3:")
+                .advanceClock(10 * ScriptedCluster.TIMEOUT)
+                .tick(1);
+        cluster.deliver(new TimeoutNow(2, 1, 0)).runUntilIdle();
+        assertThat(cluster.sent).isEmpty();
+        assertThat(cluster.core(1).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void whoIsWantedMoreRefusesOnceAndSaysWhy() {
-        Scene scene = preferring3();
-        RequestPreVote question = new RequestPreVote(1, 3, 1, EntryId.ZERO);
-        assertThat(voteAnswer(scene, question)).isEqualTo(Refusal.LOWER_PRIORITY);
-        assertThat(voteAnswer(scene, new RequestPreVote(1, 3, 1, new EntryId(1, 1))))
+    void higher_priority_voter_rejects_pre_votes_until_its_own_timeout() {
+        ScriptedCluster cluster = clusterPreferringMember3();
+        RequestPreVote preVote = new RequestPreVote(1, 3, 1, EntryId.ZERO);
+        assertThat(requestVote(cluster, preVote)).isEqualTo(Refusal.LOWER_PRIORITY);
+        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 1, new EntryId(1, 1))))
                 .as("a longer log")
                 .isEqualTo(Refusal.NONE);
 
-        scene.isolate(3).timeout(3).settle();
-        assertThat(voteAnswer(scene, question))
+        cluster.isolate(3).expireTimer(3).runUntilIdle();
+        assertThat(requestVote(cluster, preVote))
                 .as("after the voter's own timeout")
                 .isEqualTo(Refusal.NONE);
     }
 
     @Test
-    void leadershipGoesToWhomeverIsWantedMore() {
-        Scene scene = preferring3().isolate(3).elect(1);
-        scene.heal().elapse(4 * Scene.E);
-        assertThat(scene.leader()).isEqualTo(3);
+    void leadership_moves_to_the_member_with_a_higher_priority() {
+        ScriptedCluster cluster = clusterPreferringMember3().isolate(3).elect(1);
+        cluster.healNetwork().runFor(4 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.leader()).isEqualTo(3);
     }
 
     /** The preferred member may still be starting. */
     @Test
-    void leadershipIsNotHandedOverAtOnce() {
-        Scene scene = preferring3().isolate(3).elect(1);
-        scene.heal().elapse(2 * Scene.E - 2 * Scene.HEARTBEAT);
-        assertThat(scene.leader()).isEqualTo(1);
-        scene.elapse(3 * Scene.HEARTBEAT);
-        assertThat(scene.leader()).isEqualTo(3);
+    void new_leader_waits_two_election_timeouts_before_a_priority_transfer() {
+        ScriptedCluster cluster = clusterPreferringMember3().isolate(3).elect(1);
+        cluster.healNetwork().runFor(2 * ScriptedCluster.TIMEOUT - 2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.leader()).isEqualTo(1);
+        cluster.runFor(3 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.leader()).isEqualTo(3);
     }
 
     @Test
-    void leadershipGoesToTheMostWantedAtOnce() {
-        Scene scene = Scene.of("1:\n2 priority=2:\n3 priority=3:\n4:\n5:")
+    void leadership_moves_directly_to_the_member_with_the_highest_priority() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2 priority=2:\n3 priority=3:\n4:\n5:")
                 .isolate(2)
                 .isolate(3)
                 .elect(1);
-        scene.heal().elapse(4 * Scene.E);
-        assertThat(scene.leader()).isEqualTo(3);
-        assertThat(scene.core(3).term()).as("one election, one transfer").isEqualTo(2);
+        cluster.healNetwork().runFor(4 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.leader()).isEqualTo(3);
+        assertThat(cluster.core(3).term()).as("one election, one transfer").isEqualTo(2);
     }
 
     @Test
-    void priorityZeroNeverLeads() {
+    void member_with_priority_zero_never_becomes_leader() {
         for (long dead = 2; dead <= 3; dead++) {
-            Scene scene = Scene.of("1 priority=0:\n2:\n3:").crash(dead);
-            scene.elapse(10 * Scene.E);
-            assertThat(scene.leader()).isEqualTo(5 - dead);
-            scene.transfer(5 - dead, 1).elapse(2 * Scene.E);
-            assertThat(scene.leader()).isEqualTo(5 - dead);
-            assertThat(scene.actor(5 - dead).changes.get(101L)).startsWith("LOWER_PRIORITY");
+            ScriptedCluster cluster =
+                    ScriptedCluster.of("1 priority=0:\n2:\n3:").crash(dead);
+            cluster.runFor(10 * ScriptedCluster.TIMEOUT);
+            assertThat(cluster.leader()).isEqualTo(5 - dead);
+            cluster.transferLeadership(5 - dead, 1).runFor(2 * ScriptedCluster.TIMEOUT);
+            assertThat(cluster.leader()).isEqualTo(5 - dead);
+            assertThat(cluster.member(5 - dead).changes.get(101L)).startsWith("LOWER_PRIORITY");
         }
     }
 
     @Test
-    void nobody_is_refused_for_a_priority_that_the_voter_does_not_know_or_cannot_use() {
-        Scene scene = Scene.of("1: 1\n2 priority=5: 1\n3 learner priority=5: 1");
-        assertThat(voteAnswer(scene, new RequestPreVote(9, 2, 2, new EntryId(1, 1))))
+    void priority_is_ignored_if_the_candidate_is_unknown_or_the_voter_cannot_campaign() {
+        ScriptedCluster cluster = ScriptedCluster.of("1: 1\n2 priority=5: 1\n3 learner priority=5: 1");
+        assertThat(requestVote(cluster, new RequestPreVote(9, 2, 2, new EntryId(1, 1))))
                 .as("a candidate of another configuration")
                 .isEqualTo(Refusal.NONE);
-        assertThat(voteAnswer(scene, new RequestPreVote(1, 3, 2, new EntryId(1, 1))))
+        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 2, new EntryId(1, 1))))
                 .as("the receiver cannot campaign")
                 .isEqualTo(Refusal.NONE);
     }
 
     @Test
-    void a_leader_commits_an_entry_of_its_term_before_it_makes_way() {
-        Scene scene =
-                Scene.of("1: 1 |\n2: 1 |\n3 priority=5: 1 |").drop(m -> m instanceof RequestPreVote && m.to() == 3);
-        scene.drop(m -> m instanceof AppendEntries append && !append.entries().isEmpty() && append.term() == 2);
-        scene.elect(1).acknowledge(3, 1, 1).elapse(5 * Scene.E);
+    void priority_transfer_waits_until_the_leader_commits_in_its_term() {
+        ScriptedCluster cluster = ScriptedCluster.of("1: 1 |\n2: 1 |\n3 priority=5: 1 |")
+                .dropMessages(m -> m instanceof RequestPreVote && m.to() == 3);
+        cluster.dropMessages(
+                m -> m instanceof AppendEntries append && !append.entries().isEmpty() && append.term() == 2);
+        cluster.elect(1).acknowledge(3, 1, 1).runFor(5 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.core(1).isReady()).isFalse();
-        assertThat(scene.actor(1).changes).as("no transfer was tried").isEmpty();
+        assertThat(cluster.core(1).isLeaderReady()).isFalse();
+        assertThat(cluster.member(1).changes).as("no transfer was tried").isEmpty();
     }
 
     @Test
-    void priority_zero_holds_as_soon_as_it_is_in_the_log() {
-        Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance);
-        Configuration humbled = Figure.parse("1:\n2 priority=0:\n3:").get(0).configuration();
-        scene.change(1, 7, humbled).settle();
+    void priority_zero_takes_effect_before_it_is_committed() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(AppendEntriesReply.class::isInstance);
+        Configuration withPriorityZero =
+                ClusterDiagram.parse("1:\n2 priority=0:\n3:").get(0).configuration();
+        cluster.changeMembership(1, 7, withPriorityZero).runUntilIdle();
 
-        assertThat(scene.core(2).configuration()).isEqualTo(humbled);
-        assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.core(2).configuration()).isEqualTo(withPriorityZero);
+        assertThat(cluster.core(2).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     /** Each transfer attempt blocks proposals for up to an election timeout. */
     @Test
-    void who_is_wanted_more_and_does_not_take_over_is_asked_again_after_twenty_timeouts() {
-        Scene scene = preferring3().isolate(3).elect(1).heal().drop(TimeoutNow.class::isInstance);
+    void failed_priority_transfer_is_retried_after_twenty_election_timeouts() {
+        ScriptedCluster cluster =
+                clusterPreferringMember3().isolate(3).elect(1).healNetwork().dropMessages(TimeoutNow.class::isInstance);
 
-        assertThat(scene.elapse(20 * Scene.E).sent(TimeoutNow.class)).hasSize(1);
-        assertThat(scene.elapse(5 * Scene.E).sent(TimeoutNow.class)).hasSize(2);
+        assertThat(cluster.runFor(20 * ScriptedCluster.TIMEOUT).sentMessages(TimeoutNow.class))
+                .hasSize(1);
+        assertThat(cluster.runFor(5 * ScriptedCluster.TIMEOUT).sentMessages(TimeoutNow.class))
+                .hasSize(2);
     }
 
     @Test
-    void a_transfer_that_somebody_has_asked_for_is_not_replaced_by_one_for_priority() {
-        Scene scene = preferring3().isolate(3).elect(1).heal().drop(TimeoutNow.class::isInstance);
+    void priority_transfer_does_not_replace_a_requested_transfer() {
+        ScriptedCluster cluster =
+                clusterPreferringMember3().isolate(3).elect(1).healNetwork().dropMessages(TimeoutNow.class::isInstance);
 
-        scene.elapse(3 * Scene.E / 2).transfer(1, 2).elapse(Scene.E + Scene.MILLIS);
+        cluster.runFor(3 * ScriptedCluster.TIMEOUT / 2)
+                .transferLeadership(1, 2)
+                .runFor(ScriptedCluster.TIMEOUT + ScriptedCluster.MILLIS);
 
-        assertThat(scene.actor(1).changes.get(102L)).contains("member 2 did not become the leader");
+        assertThat(cluster.member(1).changes.get(102L)).contains("member 2 did not become the leader");
     }
 }

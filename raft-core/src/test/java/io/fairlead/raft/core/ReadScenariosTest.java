@@ -24,222 +24,248 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadScenariosTest {
     private static final String LEASES = "1 lease:\n2:\n3:";
 
-    private static Scene leased() {
-        return Scene.of(LEASES).elect(1).elapse(Scene.HEARTBEAT);
+    private static ScriptedCluster clusterWithLeases() {
+        return ScriptedCluster.of(LEASES).elect(1).runFor(ScriptedCluster.HEARTBEAT);
     }
 
     /** Starts a read on the leader, and returns whether it completed without any message being delivered. */
-    private static boolean readsAlone(Scene scene, long leader) {
-        long id = 1000 + scene.sent.size() + scene.now();
-        scene.read(leader, id);
-        return scene.actor(leader).reads.containsKey(id);
+    private static boolean tryLeaseRead(ScriptedCluster cluster, long leader) {
+        long id = 1000 + cluster.sent.size() + cluster.now();
+        cluster.read(leader, id);
+        return cluster.member(leader).reads.containsKey(id);
     }
 
     // Reads that use ReadIndex.
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
-    void readNeedsAQuorumThatWasAskedAfterIt(int voters) {
-        Scene scene = Scene.of(voters).elect(1).propose(1).settle();
-        scene.hold(HeartbeatReply.class::isInstance).read(1, 7).settle();
+    void read_completes_only_after_a_quorum_confirms_the_leader(int voters) {
+        ScriptedCluster cluster = ScriptedCluster.of(voters).elect(1).propose(1).runUntilIdle();
+        cluster.holdMessages(HeartbeatReply.class::isInstance).read(1, 7).runUntilIdle();
         int needed = voters / 2; // The number of followers that form a majority with the leader.
 
         for (int i = 0; i < needed; i++) {
-            assertThat(scene.actor(1).reads).as("after %s responses", i).isEmpty();
-            scene.deliver(scene.held.get(i));
+            assertThat(cluster.member(1).reads).as("after %s responses", i).isEmpty();
+            cluster.deliver(cluster.held.get(i));
         }
-        assertThat(scene.actor(1).reads).containsEntry(7L, scene.core(1).commitIndex());
+        assertThat(cluster.member(1).reads).containsEntry(7L, cluster.core(1).commitIndex());
     }
 
     @Test
-    void answersToWhatWasSentBeforeTheReadConfirmNothing() {
-        Scene scene = Scene.led(3).hold(HeartbeatReply.class::isInstance).elapse(Scene.HEARTBEAT);
-        assertThat(scene.held).isNotEmpty();
-        scene.isolate(2).isolate(3).read(1, 7);
+    void responses_to_earlier_heartbeats_do_not_confirm_a_read() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .holdMessages(HeartbeatReply.class::isInstance)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.held).isNotEmpty();
+        cluster.isolate(2).isolate(3).read(1, 7);
 
-        scene.held.forEach(scene::deliver);
+        cluster.held.forEach(cluster::deliver);
 
-        assertThat(scene.actor(1).reads).isEmpty();
+        assertThat(cluster.member(1).reads).isEmpty();
     }
 
     @Test
-    void learnersConfirmNoRead() {
-        Scene scene = Scene.of("1:\n2:\n3:\n4 learner:\n5 learner:").elect(1);
-        scene.isolate(2).isolate(3).read(1, 7).settle();
-        assertThat(scene.actor(1).reads).isEmpty();
+    void learners_do_not_count_toward_a_read_quorum() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1:\n2:\n3:\n4 learner:\n5 learner:").elect(1);
+        cluster.isolate(2).isolate(3).read(1, 7).runUntilIdle();
+        assertThat(cluster.member(1).reads).isEmpty();
 
-        scene.heal().elapse(Scene.HEARTBEAT);
-        assertThat(scene.actor(1).reads).containsKey(7L);
+        cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(1).reads).containsKey(7L);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void newLeaderReadsWhenItsTermHasCommitted(int voters) {
-        Scene scene = Scene.of(voters == 1 ? "1 term=1: 1 1 1" : "1 term=1: 1 1 1\n2 term=1: 1 1\n3 term=1: 1 1");
-        scene.drop(AppendEntries.class::isInstance).timeout(1).settle();
+    void new_leader_serves_reads_only_after_committing_in_its_term(int voters) {
+        ScriptedCluster cluster =
+                ScriptedCluster.of(voters == 1 ? "1 term=1: 1 1 1" : "1 term=1: 1 1 1\n2 term=1: 1 1\n3 term=1: 1 1");
+        cluster.dropMessages(AppendEntries.class::isInstance).expireTimer(1).runUntilIdle();
         if (voters == 1) {
-            scene = Scene.of("1 term=1: 1 1 1");
-            scene.timeout(1);
-            while (!scene.role(1).equals("LEADER")) {
-                scene.actor(1).sync();
+            cluster = ScriptedCluster.of("1 term=1: 1 1 1");
+            cluster.expireTimer(1);
+            while (!cluster.role(1).equals("LEADER")) {
+                cluster.member(1).sync();
             }
         }
-        scene.read(1, 7);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-        assertThat(scene.core(1).commitIndex()).isLessThan(4);
-        assertThat(scene.actor(1).reads).isEmpty();
+        cluster.read(1, 7);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        assertThat(cluster.core(1).commitIndex()).isLessThan(4);
+        assertThat(cluster.member(1).reads).isEmpty();
 
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.actor(1).reads).containsEntry(7L, 4L);
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(1).reads).containsEntry(7L, 4L);
     }
 
     @Test
-    void answersToAppendsConfirmTheRound() {
-        Scene scene =
-                Scene.led(3).drop(HeartbeatReply.class::isInstance).read(1, 7).settle();
-        assertThat(scene.actor(1).reads).isEmpty();
-        scene.propose(1).settle();
-        assertThat(scene.actor(1).reads).containsEntry(7L, 1L);
+    void append_responses_also_confirm_reads() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .dropMessages(HeartbeatReply.class::isInstance)
+                .read(1, 7)
+                .runUntilIdle();
+        assertThat(cluster.member(1).reads).isEmpty();
+        cluster.propose(1).runUntilIdle();
+        assertThat(cluster.member(1).reads).containsEntry(7L, 1L);
     }
 
     @Test
-    void readsShareRounds() {
-        Scene scene =
-                Scene.led(3).hold(HeartbeatReply.class::isInstance).forget().read(1, 1);
+    void concurrent_reads_share_one_heartbeat_round() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .holdMessages(HeartbeatReply.class::isInstance)
+                .clearSentMessages()
+                .read(1, 1);
         for (long id = 2; id <= 50; id++) {
-            scene.read(1, id);
+            cluster.read(1, id);
         }
-        scene.settle();
-        assertThat(scene.sent(Heartbeat.class, 2)).hasSize(1);
+        cluster.runUntilIdle();
+        assertThat(cluster.sentMessages(Heartbeat.class, 2)).hasSize(1);
 
-        scene.heal().settle();
-        assertThat(scene.actor(1).reads).hasSize(50);
-        assertThat(scene.sent(Heartbeat.class, 2)).hasSize(2);
+        cluster.healNetwork().runUntilIdle();
+        assertThat(cluster.member(1).reads).hasSize(50);
+        assertThat(cluster.sentMessages(Heartbeat.class, 2)).hasSize(2);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5})
-    void roundsThatFollowCloselyAskOnlyAQuorum(int voters) {
-        Scene scene = Scene.led(voters).read(1, 1).settle().forget();
+    void back_to_back_read_rounds_contact_only_a_quorum(int voters) {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(voters).read(1, 1).runUntilIdle().clearSentMessages();
 
-        scene.read(1, 2).settle().read(1, 3).settle();
+        cluster.read(1, 2).runUntilIdle().read(1, 3).runUntilIdle();
 
-        assertThat(scene.actor(1).reads).containsOnlyKeys(1L, 2L, 3L);
-        assertThat(scene.sent).filteredOn(Heartbeat.class::isInstance).hasSize(2 * (voters / 2));
+        assertThat(cluster.member(1).reads).containsOnlyKeys(1L, 2L, 3L);
+        assertThat(cluster.sent).filteredOn(Heartbeat.class::isInstance).hasSize(2 * (voters / 2));
     }
 
     @Test
-    void aRoundBehindAPauseAsksAll() {
-        Scene scene =
-                Scene.led(3).read(1, 1).settle().pass(Scene.HEARTBEAT / 10).isolate(2);
+    void read_round_after_an_idle_period_contacts_all_followers() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .read(1, 1)
+                .runUntilIdle()
+                .advanceClock(ScriptedCluster.HEARTBEAT / 10)
+                .isolate(2);
 
-        scene.read(1, 2).settle();
+        cluster.read(1, 2).runUntilIdle();
 
-        assertThat(scene.actor(1).reads).containsKey(2L);
+        assertThat(cluster.member(1).reads).containsKey(2L);
     }
 
     @Test
-    void whoWasSparedIsSoonAskedForOneWhoIsSilentAndFirstFromThenOn() {
-        Scene scene = Scene.led(3).read(1, 1).settle().isolate(2).read(1, 2).settle();
-        assertThat(scene.actor(1).reads).containsOnlyKeys(1L);
+    void read_rounds_switch_to_another_follower_if_one_is_unresponsive() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .read(1, 1)
+                .runUntilIdle()
+                .isolate(2)
+                .read(1, 2)
+                .runUntilIdle();
+        assertThat(cluster.member(1).reads).containsOnlyKeys(1L);
 
-        scene.elapse(Scene.HEARTBEAT / 10);
-        assertThat(scene.actor(1).reads).containsOnlyKeys(1L, 2L);
+        cluster.runFor(ScriptedCluster.HEARTBEAT / 10);
+        assertThat(cluster.member(1).reads).containsOnlyKeys(1L, 2L);
 
-        scene.read(1, 3).settle();
-        assertThat(scene.actor(1).reads).containsOnlyKeys(1L, 2L, 3L);
+        cluster.read(1, 3).runUntilIdle();
+        assertThat(cluster.member(1).reads).containsOnlyKeys(1L, 2L, 3L);
     }
 
     @Test
-    void readsOfAFormerLeaderAreRefused() {
-        Scene scene = Scene.led(3)
-                .hold(HeartbeatReply.class::isInstance)
+    void pending_reads_are_rejected_when_the_leader_steps_down() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .holdMessages(HeartbeatReply.class::isInstance)
                 .read(1, 7)
                 .read(2, 8)
-                .settle();
-        scene.deliver(new HeartbeatReply(3, 1, 9, 0, 0, 0)).settle();
+                .runUntilIdle();
+        cluster.deliver(new HeartbeatReply(3, 1, 9, 0, 0, 0)).runUntilIdle();
 
-        assertThat(scene.actor(1).refusedReads).containsEntry(7L, Refusal.NOT_LEADER);
-        assertThat(scene.actor(2).refusedReads).containsEntry(8L, Refusal.NOT_LEADER);
-        scene.heal().settle();
-        assertThat(scene.actor(1).reads).isEmpty();
-        assertThat(scene.actor(2).reads).isEmpty();
+        assertThat(cluster.member(1).rejectedReads).containsEntry(7L, Refusal.NOT_LEADER);
+        assertThat(cluster.member(2).rejectedReads).containsEntry(8L, Refusal.NOT_LEADER);
+        cluster.healNetwork().runUntilIdle();
+        assertThat(cluster.member(1).reads).isEmpty();
+        assertThat(cluster.member(2).reads).isEmpty();
     }
 
     @Test
-    void lateAnswersConfirmNoLaterReadOfADeposedLeader() {
-        Scene scene = Scene.led(3).hold(m -> m instanceof HeartbeatReply && m.to() == 1);
-        scene.read(1, 7).settle();
-        scene.isolate(1).elect(2).propose(2).settle();
+    void delayed_responses_do_not_confirm_a_newer_read_on_a_deposed_leader() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).holdMessages(m -> m instanceof HeartbeatReply && m.to() == 1);
+        cluster.read(1, 7).runUntilIdle();
+        cluster.isolate(1).elect(2).propose(2).runUntilIdle();
 
-        scene.read(1, 8);
-        scene.held.forEach(scene::deliver);
-        scene.settle();
+        cluster.read(1, 8);
+        cluster.held.forEach(cluster::deliver);
+        cluster.runUntilIdle();
 
-        assertThat(scene.actor(1).reads)
+        assertThat(cluster.member(1).reads)
                 .as("only read 7 began before the leader change")
                 .containsOnlyKeys(7L);
     }
 
     @Test
-    void followersAndLearnersAskTheLeader() {
-        Scene scene = Scene.of("1:\n2 learner:").elect(1).propose(1).settle();
-        scene.elapse(Scene.HEARTBEAT).read(2, 7).settle();
-        assertThat(scene.actor(2).reads).containsEntry(7L, 2L);
-        assertThat(scene.sent(ReadIndexRequest.class)).hasSize(1);
-        assertThat(scene.sent(ReadIndexReply.class)).hasSize(1);
+    void learner_requests_the_read_index_from_the_leader() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1:\n2 learner:").elect(1).propose(1).runUntilIdle();
+        cluster.runFor(ScriptedCluster.HEARTBEAT).read(2, 7).runUntilIdle();
+        assertThat(cluster.member(2).reads).containsEntry(7L, 2L);
+        assertThat(cluster.sentMessages(ReadIndexRequest.class)).hasSize(1);
+        assertThat(cluster.sentMessages(ReadIndexReply.class)).hasSize(1);
     }
 
     @Test
-    void withoutALeaderAReadFailsAtOnce() {
-        Scene scene = Scene.of(3).read(2, 7);
-        assertThat(scene.actor(2).refusedReads).containsEntry(7L, Refusal.NOT_LEADER);
+    void without_a_leader_a_read_fails_at_once() {
+        ScriptedCluster cluster = ScriptedCluster.of(3).read(2, 7);
+        assertThat(cluster.member(2).rejectedReads).containsEntry(7L, Refusal.NOT_LEADER);
     }
 
     @Test
-    void questionsToAFormerLeaderAreRefusedAtOnce() {
-        Scene scene = Scene.led(3).drop(ReadIndexRequest.class::isInstance).read(2, 7);
-        assertThat(scene.actor(2).refusedReads).isEmpty();
-        scene.deliver(new Heartbeat(3, 2, 2, 1, 0, 1));
-        assertThat(scene.actor(2).refusedReads).containsEntry(7L, Refusal.NOT_LEADER);
+    void pending_read_index_request_fails_when_the_leader_changes() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .dropMessages(ReadIndexRequest.class::isInstance)
+                .read(2, 7);
+        assertThat(cluster.member(2).rejectedReads).isEmpty();
+        cluster.deliver(new Heartbeat(3, 2, 2, 1, 0, 1));
+        assertThat(cluster.member(2).rejectedReads).containsEntry(7L, Refusal.NOT_LEADER);
 
-        scene.actor(2).refusedReads.clear();
-        scene.elapse(2 * Scene.E);
-        assertThat(scene.actor(2).refusedReads)
+        cluster.member(2).rejectedReads.clear();
+        cluster.runFor(2 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.member(2).rejectedReads)
                 .as("the read is rejected only once")
                 .isEmpty();
     }
 
     @Test
-    void lostQuestionIsGivenUp() {
-        Scene scene =
-                Scene.led(3).drop(ReadIndexRequest.class::isInstance).read(2, 7).elapse(Scene.E - Scene.MILLIS);
-        assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(scene.now() + Scene.MILLIS);
-        assertThat(scene.tick(2).actor(2).refusedReads).isEmpty();
-        scene.elapse(Scene.MILLIS);
-        assertThat(scene.actor(2).refusedReads).containsEntry(7L, Refusal.NO_QUORUM);
+    void lost_read_index_request_times_out() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .dropMessages(ReadIndexRequest.class::isInstance)
+                .read(2, 7)
+                .runFor(ScriptedCluster.TIMEOUT - ScriptedCluster.MILLIS);
+        assertThat(cluster.core(2).nextDeadlineNanos()).isEqualTo(cluster.now() + ScriptedCluster.MILLIS);
+        assertThat(cluster.tick(2).member(2).rejectedReads).isEmpty();
+        cluster.runFor(ScriptedCluster.MILLIS);
+        assertThat(cluster.member(2).rejectedReads).containsEntry(7L, Refusal.NO_QUORUM);
     }
 
     @Test
-    void answerToAQuestionThatWasGivenUpIsIgnored() {
-        Scene scene = Scene.led(3).hold(ReadIndexReply.class::isInstance).read(2, 7);
-        scene.elapse(2 * Scene.E).heal().settle();
-        assertThat(scene.actor(2).refusedReads).containsOnlyKeys(7L);
-        assertThat(scene.actor(2).reads).isEmpty();
+    void response_to_a_timed_out_read_index_request_is_ignored() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .holdMessages(ReadIndexReply.class::isInstance)
+                .read(2, 7);
+        cluster.runFor(2 * ScriptedCluster.TIMEOUT).healNetwork().runUntilIdle();
+        assertThat(cluster.member(2).rejectedReads).containsOnlyKeys(7L);
+        assertThat(cluster.member(2).reads).isEmpty();
     }
 
     @Test
-    void whoDoesNotLeadConfirmsNoRead() {
-        Scene scene = Scene.led(3).forget().deliver(new ReadIndexRequest(3, 2, 7));
-        assertThat(scene.sent).containsExactly(new ReadIndexReply(2, 3, 7, Refusal.NOT_LEADER, 0));
+    void follower_rejects_read_index_requests() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).clearSentMessages().deliver(new ReadIndexRequest(3, 2, 7));
+        assertThat(cluster.sent).containsExactly(new ReadIndexReply(2, 3, 7, Refusal.NOT_LEADER, 0));
     }
 
     // Reads that use the leader lease.
 
     @Test
-    void leaderWithALeaseReadsAlone() {
-        Scene scene = leased().isolate(1);
-        assertThat(readsAlone(scene, 1)).isTrue();
+    void leader_with_a_lease_reads_without_contacting_followers() {
+        ScriptedCluster cluster = clusterWithLeases().isolate(1);
+        assertThat(tryLeaseRead(cluster, 1)).isTrue();
     }
 
     /**
@@ -247,113 +273,130 @@ class ReadScenariosTest {
      */
     @Test
     void leader_that_leaves_quiescence_has_no_lease_until_a_quorum_responds() {
-        Scene scene = leased();
-        QuietScenariosTest.nodesKnowEachOther(scene);
-        scene.elapse(10 * Scene.E);
-        assertThat(scene.core(1).isQuiet()).isTrue();
+        ScriptedCluster cluster = clusterWithLeases();
+        QuiescenceScenariosTest.markAllNodesReachable(cluster);
+        cluster.runFor(10 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.core(1).isQuiesced()).isTrue();
 
-        scene.hold(message -> message.to() == 1).propose(1).settle();
+        cluster.holdMessages(message -> message.to() == 1).propose(1).runUntilIdle();
 
-        assertThat(scene.core(1).isQuiet()).isFalse();
-        assertThat(readsAlone(scene, 1)).isFalse();
-        assertThat(readsAlone(scene.heal().settle(), 1)).isTrue();
+        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
+        assertThat(tryLeaseRead(cluster.healNetwork().runUntilIdle(), 1)).isTrue();
     }
 
     @Test
-    void withoutLeasesTheLeaderAsks() {
-        assertThat(readsAlone(Scene.led(3).isolate(1), 1)).isFalse();
+    void read_needs_a_quorum_if_leases_are_disabled() {
+        assertThat(tryLeaseRead(ScriptedCluster.withLeader(3).isolate(1), 1)).isFalse();
     }
 
     @Test
-    void leaseEndsBeforeTheVotersPromises() {
-        Scene scene = leased().isolate(1);
-        long left = scene.core(1).leaseRemainingNanos(scene.now());
-        assertThat(left).isBetween(1L, Scene.E * 85 / 100);
+    void lease_expires_before_followers_can_vote_for_another_candidate() {
+        ScriptedCluster cluster = clusterWithLeases().isolate(1);
+        long left = cluster.core(1).leaseRemainingNanos(cluster.now());
+        assertThat(left).isBetween(1L, ScriptedCluster.TIMEOUT * 85 / 100);
 
-        scene.pass(left - 1);
-        assertThat(readsAlone(scene, 1)).isTrue();
-        scene.pass(2);
-        assertThat(readsAlone(scene, 1)).isFalse();
+        cluster.advanceClock(left - 1);
+        assertThat(tryLeaseRead(cluster, 1)).isTrue();
+        cluster.advanceClock(2);
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
         RequestVote request = new RequestVote(3, 2, 5, new EntryId(1, 1), false);
-        scene.forget().deliver(request).settle();
-        assertThat(scene.sent(RequestVoteReply.class).get(0).granted())
+        cluster.clearSentMessages().deliver(request).runUntilIdle();
+        assertThat(cluster.sentMessages(RequestVoteReply.class).get(0).granted())
                 .as("the voter still rejects candidates")
                 .isFalse();
     }
 
     /** The lease counts from when the request was sent, not from when the response arrived. */
     @Test
-    void slowAnswersMakeNoLease() {
-        Scene scene = leased().hold(m -> m instanceof HeartbeatReply || m instanceof AppendEntriesReply);
-        scene.elapse(Scene.HEARTBEAT);
-        scene.pass(Scene.E);
-        scene.held.forEach(scene::deliver);
-        assertThat(readsAlone(scene, 1)).isFalse();
+    void delayed_responses_do_not_renew_the_lease() {
+        ScriptedCluster cluster =
+                clusterWithLeases().holdMessages(m -> m instanceof HeartbeatReply || m instanceof AppendEntriesReply);
+        cluster.runFor(ScriptedCluster.HEARTBEAT);
+        cluster.advanceClock(ScriptedCluster.TIMEOUT);
+        cluster.held.forEach(cluster::deliver);
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
     @Test
-    void learnersMakeNoLease() {
-        Scene scene =
-                Scene.of("1 lease:\n2:\n3:\n4 learner:\n5 learner:").elect(1).elapse(Scene.HEARTBEAT);
-        scene.isolate(2).isolate(3).elapse(Scene.E);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-        assertThat(readsAlone(scene, 1)).isFalse();
+    void learner_responses_do_not_renew_the_lease() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 lease:\n2:\n3:\n4 learner:\n5 learner:")
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        cluster.isolate(2).isolate(3).runFor(ScriptedCluster.TIMEOUT);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
     @Test
-    void electionAloneMakesNoLease() {
-        Scene scene =
-                Scene.of(LEASES).drop(AppendEntries.class::isInstance).elect(1).elapse(Scene.HEARTBEAT);
-        assertThat(scene.core(1).isReady()).isFalse();
-        assertThat(readsAlone(scene, 1)).isFalse();
+    void new_leader_has_no_lease_before_committing_in_its_term() {
+        ScriptedCluster cluster = ScriptedCluster.of(LEASES)
+                .dropMessages(AppendEntries.class::isInstance)
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(1).isLeaderReady()).isFalse();
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
     @Test
-    void transferEndsTheLeaseForTheTerm() {
-        Scene scene = leased().drop(TimeoutNow.class::isInstance).transfer(1, 2).settle();
-        assertThat(readsAlone(scene, 1)).isFalse();
-        assertThat(scene.core(1).explain(scene.now()))
+    void leadership_transfer_disables_the_lease_for_the_rest_of_the_term() {
+        ScriptedCluster cluster = clusterWithLeases()
+                .dropMessages(TimeoutNow.class::isInstance)
+                .transferLeadership(1, 2)
+                .runUntilIdle();
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
+        assertThat(cluster.core(1).explain(cluster.now()))
                 .anyMatch(line -> line.startsWith("the leader lease is" + " disabled"));
 
-        scene.elapse(2 * Scene.E);
-        assertThat(scene.actor(1).changes.get(102L)).startsWith("NO_QUORUM");
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-        scene.isolate(1);
-        assertThat(readsAlone(scene, 1)).isFalse();
+        cluster.runFor(2 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.member(1).changes.get(102L)).startsWith("NO_QUORUM");
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        cluster.isolate(1);
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
     @Test
-    void lateTimeoutNowElectsAnotherAndTheOldLeaderDoesNotReadAlone() {
-        Scene scene = leased().hold(TimeoutNow.class::isInstance).transfer(1, 2).elapse(2 * Scene.E);
-        TimeoutNow late = (TimeoutNow) scene.held.get(0);
-        scene.heal().isolate(1).deliver(late).settle();
-        assertThat(scene.role(2)).isEqualTo("LEADER");
-        scene.propose(2).settle();
+    void leader_deposed_by_a_delayed_transfer_serves_no_lease_reads() {
+        ScriptedCluster cluster = clusterWithLeases()
+                .holdMessages(TimeoutNow.class::isInstance)
+                .transferLeadership(1, 2)
+                .runFor(2 * ScriptedCluster.TIMEOUT);
+        TimeoutNow late = (TimeoutNow) cluster.held.get(0);
+        cluster.healNetwork().isolate(1).deliver(late).runUntilIdle();
+        assertThat(cluster.role(2)).isEqualTo("LEADER");
+        cluster.propose(2).runUntilIdle();
 
-        assertThat(readsAlone(scene, 1)).isFalse();
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
     @Test
-    void restartedVoterKeepsItsPromise() {
-        Scene scene = leased().isolate(1).restart(2);
+    void restarted_voter_rejects_candidates_until_any_lease_has_expired() {
+        ScriptedCluster cluster = clusterWithLeases().isolate(1).restart(2);
         RequestVote request = new RequestVote(3, 2, 5, new EntryId(1, 1), false);
-        scene.forget().deliver(request).settle();
-        assertThat(scene.sent(RequestVoteReply.class).get(0).refusal()).isEqualTo(Refusal.RESTART_SILENCE);
-        assertThat(scene.core(2).term()).isEqualTo(1);
+        cluster.clearSentMessages().deliver(request).runUntilIdle();
+        assertThat(cluster.sentMessages(RequestVoteReply.class).get(0).refusal())
+                .isEqualTo(Refusal.RESTART_SILENCE);
+        assertThat(cluster.core(2).term()).isEqualTo(1);
 
-        scene.pass(Scene.E).forget().deliver(request).settle();
-        assertThat(scene.sent(RequestVoteReply.class).get(0).granted()).isTrue();
+        cluster.advanceClock(ScriptedCluster.TIMEOUT)
+                .clearSentMessages()
+                .deliver(request)
+                .runUntilIdle();
+        assertThat(cluster.sentMessages(RequestVoteReply.class).get(0).granted())
+                .isTrue();
     }
 
     @Test
-    void withoutLeasesAndInAFreshGroupNobodyIsSilent() {
-        Scene scene = Scene.of(LEASES);
-        scene.deliver(new RequestPreVote(1, 2, 1, EntryId.ZERO));
-        assertThat(scene.sent.toString()).contains("NONE");
+    void voter_grants_votes_right_after_startup_if_it_is_new_or_leases_are_disabled() {
+        ScriptedCluster cluster = ScriptedCluster.of(LEASES);
+        cluster.deliver(new RequestPreVote(1, 2, 1, EntryId.ZERO));
+        assertThat(cluster.sent.toString()).contains("NONE");
 
-        Scene without = Scene.led(3).isolate(1).restart(2).forget();
-        without.deliver(new RequestVote(3, 2, 5, new EntryId(1, 1), false)).settle();
-        assertThat(without.sent(RequestVoteReply.class).get(0).granted()).isTrue();
+        ScriptedCluster without =
+                ScriptedCluster.withLeader(3).isolate(1).restart(2).clearSentMessages();
+        without.deliver(new RequestVote(3, 2, 5, new EntryId(1, 1), false)).runUntilIdle();
+        assertThat(without.sentMessages(RequestVoteReply.class).get(0).granted())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -366,57 +409,64 @@ class ReadScenariosTest {
         "1 lease: 1; 2 learner: 1, false",
         "1 learner lease: 1; 2: 1, true"
     })
-    void whoMayHavePromisedKeepsSilent(String figure, boolean silent) {
-        Scene scene = Scene.of(figure.replace("; ", "\n"));
-        assertThat(scene.core(1).timer.hasPromised(scene.now())).isEqualTo(silent);
-        assertThat(scene.core(1).timer.hasPromised(scene.now() + Scene.E)).isFalse();
+    void restarted_member_delays_voting_only_if_it_may_have_granted_a_lease(String diagram, boolean delaysVoting) {
+        ScriptedCluster cluster = ScriptedCluster.of(diagram.replace("; ", "\n"));
+        assertThat(cluster.core(1).timer.isWithinStickyPeriod(cluster.now())).isEqualTo(delaysVoting);
+        assertThat(cluster.core(1).timer.isWithinStickyPeriod(cluster.now() + ScriptedCluster.TIMEOUT))
+                .isFalse();
     }
 
     @ParameterizedTest
     @CsvSource({"1:, NONE", "1 lease:, RESTART_SILENCE"})
-    void promiseToALeaderThatIsGoneBindsWithLeasesOnly(String first, Refusal expected) {
-        Scene scene =
-                Scene.of(first + "\n2:\n3:").elect(1).elapse(Scene.HEARTBEAT).isolate(1);
-        scene.deliver(new HeartbeatReply(3, 2, 5, 0, 0, 0));
-        assertThat(scene.core(2).leader()).isZero();
-        assertThat(Given.voteAnswer(scene, Given.vote(3, 2, 6, 1, 1))).isEqualTo(expected);
+    void leader_stickiness_survives_a_term_change_only_with_leases(String first, Refusal expected) {
+        ScriptedCluster cluster = ScriptedCluster.of(first + "\n2:\n3:")
+                .elect(1)
+                .runFor(ScriptedCluster.HEARTBEAT)
+                .isolate(1);
+        cluster.deliver(new HeartbeatReply(3, 2, 5, 0, 0, 0));
+        assertThat(cluster.core(2).leader()).isZero();
+        assertThat(Fixtures.requestVote(cluster, Fixtures.voteRequest(3, 2, 6, 1, 1)))
+                .isEqualTo(expected);
     }
 
     @Test
-    void leaderCountsItselfForItsLease() {
-        Scene scene = leased().isolate(3).elapse(2 * Scene.E).isolate(2);
-        assertThat(readsAlone(scene, 1)).isTrue();
-        assertThat(readsAlone(scene, 1)).as("twice at the same moment").isTrue();
-        assertThat(scene.core(1).explain(scene.now())).noneMatch(line -> line.contains("is disabled"));
+    void leader_counts_toward_the_quorum_for_its_lease() {
+        ScriptedCluster cluster = clusterWithLeases()
+                .isolate(3)
+                .runFor(2 * ScriptedCluster.TIMEOUT)
+                .isolate(2);
+        assertThat(tryLeaseRead(cluster, 1)).isTrue();
+        assertThat(tryLeaseRead(cluster, 1)).as("twice at the same moment").isTrue();
+        assertThat(cluster.core(1).explain(cluster.now())).noneMatch(line -> line.contains("is disabled"));
     }
 
     @Test
-    void clockThatGoesBackEndsTheLease() {
-        Scene scene = leased().isolate(1);
-        assertThat(readsAlone(scene, 1)).isTrue();
-        scene.pass(-Scene.MILLIS);
-        assertThat(readsAlone(scene, 1)).isFalse();
+    void clock_that_goes_back_ends_the_lease() {
+        ScriptedCluster cluster = clusterWithLeases().isolate(1);
+        assertThat(tryLeaseRead(cluster, 1)).isTrue();
+        cluster.advanceClock(-ScriptedCluster.MILLIS);
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
     @Test
-    void leasesAreSwitchedOnAndOffByConfiguration() {
-        Scene scene = Scene.led(3);
-        scene.drop(m -> m instanceof AppendEntriesReply)
-                .change(1, 1, leases(true))
-                .elapse(Scene.HEARTBEAT);
-        assertThat(readsAlone(scene, 1))
+    void configuration_change_enables_and_disables_leases() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.dropMessages(m -> m instanceof AppendEntriesReply)
+                .changeMembership(1, 1, configurationWithLeases(true))
+                .runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(tryLeaseRead(cluster, 1))
                 .as("no follower has granted a lease yet")
                 .isFalse();
 
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(readsAlone(scene, 1)).isTrue();
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(tryLeaseRead(cluster, 1)).isTrue();
 
-        scene.isolate(1).change(1, 2, leases(false));
-        assertThat(readsAlone(scene, 1)).isFalse();
+        cluster.isolate(1).changeMembership(1, 2, configurationWithLeases(false));
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
-    private static Configuration leases(boolean on) {
-        Configuration plain = Figure.members("1 2 3");
+    private static Configuration configurationWithLeases(boolean on) {
+        Configuration plain = ClusterDiagram.parseMembers("1 2 3");
         return new Configuration(
                 plain.members(),
                 plain.voters(),
@@ -428,17 +478,18 @@ class ReadScenariosTest {
     }
 
     @Test
-    void withoutALeaseAReadIsAskedFor() {
-        Scene scene = leased().pass(Scene.E).read(1, 7);
-        assertThat(scene.actor(1).reads).isEmpty();
-        scene.settle();
-        assertThat(scene.actor(1).reads).containsKey(7L);
+    void read_falls_back_to_a_quorum_after_the_lease_expires() {
+        ScriptedCluster cluster =
+                clusterWithLeases().advanceClock(ScriptedCluster.TIMEOUT).read(1, 7);
+        assertThat(cluster.member(1).reads).isEmpty();
+        cluster.runUntilIdle();
+        assertThat(cluster.member(1).reads).containsKey(7L);
     }
 
     @Test
-    void whileJointBothHalvesMustHavePromised() {
-        Scene scene = leased().newcomer(4).newcomer(5);
-        Configuration target = Figure.members("1 4 5");
+    void lease_in_joint_consensus_needs_both_majorities() {
+        ScriptedCluster cluster = clusterWithLeases().startNewMember(4).startNewMember(5);
+        Configuration target = ClusterDiagram.parseMembers("1 4 5");
         Configuration withLeases = new Configuration(
                 target.members(),
                 target.voters(),
@@ -447,12 +498,17 @@ class ReadScenariosTest {
                 target.learnersNext(),
                 false,
                 true);
-        scene.hold(m -> m.from() > 3 && scene.core(1).configuration().isJoint());
-        scene.change(1, 1, withLeases).settle();
-        assertThat(scene.core(1).configuration().isJoint()).isTrue();
+        cluster.holdMessages(
+                m -> m.from() > 3 && cluster.core(1).configuration().isJoint());
+        cluster.changeMembership(1, 1, withLeases).runUntilIdle();
+        assertThat(cluster.core(1).configuration().isJoint()).isTrue();
 
-        assertThat(scene.pass(Scene.E / 2).elapse(Scene.E / 2 + Scene.HEARTBEAT).role(1))
+        assertThat(cluster.advanceClock(ScriptedCluster.TIMEOUT / 2)
+                        .runFor(ScriptedCluster.TIMEOUT / 2 + ScriptedCluster.HEARTBEAT)
+                        .role(1))
                 .isEqualTo("LEADER");
-        assertThat(readsAlone(scene, 1)).as("members 4 and 5 are unresponsive").isFalse();
+        assertThat(tryLeaseRead(cluster, 1))
+                .as("members 4 and 5 are unresponsive")
+                .isFalse();
     }
 }

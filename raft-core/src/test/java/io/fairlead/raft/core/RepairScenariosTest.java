@@ -1,7 +1,7 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Given.vote;
-import static io.fairlead.raft.core.Given.voteAnswer;
+import static io.fairlead.raft.core.Fixtures.requestVote;
+import static io.fairlead.raft.core.Fixtures.voteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntriesReply;
@@ -21,114 +21,120 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RepairScenariosTest {
     @ParameterizedTest
     @ValueSource(strings = {"2 doubt term=2: 1 1", "2 doubt lost=1:2 term=2: 1 1"})
-    void who_may_have_forgotten_a_vote_votes_for_nobody(String voter) {
-        Scene scene = Scene.of("1 term=2: 1 1\n" + voter + "\n3 term=2: 1 1");
-        assertThat(voteAnswer(scene, new RequestPreVote(1, 2, 3, new EntryId(1, 2))))
+    void member_that_may_have_lost_a_vote_rejects_all_candidates(String voter) {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 1\n" + voter + "\n3 term=2: 1 1");
+        assertThat(requestVote(cluster, new RequestPreVote(1, 2, 3, new EntryId(1, 2))))
                 .isEqualTo(Refusal.IN_REPAIR);
-        assertThat(voteAnswer(scene, vote(1, 2, 3, 1, 2))).isEqualTo(Refusal.IN_REPAIR);
-        assertThat(scene.core(2).votedFor()).isZero();
+        assertThat(requestVote(cluster, voteRequest(1, 2, 3, 1, 2))).isEqualTo(Refusal.IN_REPAIR);
+        assertThat(cluster.core(2).votedFor()).isZero();
     }
 
     /** The voter's log ends at index 2, but ended at index 4 before the loss. Candidates are compared with index 4. */
     @ParameterizedTest
     @CsvSource({"1, 2, IN_REPAIR", "1, 3, IN_REPAIR", "1, 4, NONE", "2, 3, NONE"})
-    void who_has_lost_entries_votes_for_a_log_that_has_them(long lastTerm, long lastIndex, Refusal expected) {
-        Scene scene = Scene.of("1 term=2: 1 1\n2 lost=1:4 term=2: 1 1\n3 term=2: 1 1");
-        assertThat(voteAnswer(scene, new RequestPreVote(1, 2, 3, new EntryId(lastTerm, lastIndex))))
+    void member_that_lost_entries_votes_only_for_a_log_that_has_them(long lastTerm, long lastIndex, Refusal expected) {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 1\n2 lost=1:4 term=2: 1 1\n3 term=2: 1 1");
+        assertThat(requestVote(cluster, new RequestPreVote(1, 2, 3, new EntryId(lastTerm, lastIndex))))
                 .isEqualTo(expected);
-        assertThat(voteAnswer(scene, vote(1, 2, 3, lastTerm, lastIndex))).isEqualTo(expected);
+        assertThat(requestVote(cluster, voteRequest(1, 2, 3, lastTerm, lastIndex)))
+                .isEqualTo(expected);
     }
 
     @Test
-    void a_leader_forgets_what_a_member_says_that_it_has_lost() {
-        Scene scene = Scene.led(3).propose(1).propose(1).settle().isolate(2);
-        scene.propose(1).propose(1).settle();
-        Progress progress = scene.actor(1).progressOf(2);
-        scene.deliver(refusal(scene, 5)).deliver(refusal(scene, 4));
+    void leader_resets_the_match_index_when_a_member_has_lost_acknowledged_entries() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .propose(1)
+                .propose(1)
+                .runUntilIdle()
+                .isolate(2);
+        cluster.propose(1).propose(1).runUntilIdle();
+        Progress progress = cluster.member(1).progressOf(2);
+        cluster.deliver(appendRejection(cluster, 5)).deliver(appendRejection(cluster, 4));
         assertThat(progress.matchIndex()).isEqualTo(3);
 
-        scene.deliver(refusal(scene, 2));
+        cluster.deliver(appendRejection(cluster, 2));
         assertThat(progress.matchIndex()).isZero();
     }
 
     @Test
-    void who_has_lost_entries_believes_no_commit_index_that_comes_alone() {
-        Scene scene = Scene.of("1 term=2: 1 2\n2 lost=2:3 term=2: 1 1\n3 term=2: 1 2");
-        scene.deliver(new Heartbeat(1, 2, 2, 2, 0, 1));
-        assertThat(scene.core(2).commitIndex()).isZero();
+    void member_in_repair_does_not_commit_unverified_entries_on_a_heartbeat() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 2\n2 lost=2:3 term=2: 1 1\n3 term=2: 1 2");
+        cluster.deliver(new Heartbeat(1, 2, 2, 2, 0, 1));
+        assertThat(cluster.core(2).commitIndex()).isZero();
 
-        scene.elect(1).elapse(4 * Scene.E);
-        assertThat(scene.log(2)).isEqualTo(scene.log(1)).startsWith("1 2 ");
-        assertThat(scene.core(2).standing()).isEqualTo(Standing.WHOLE);
+        cluster.elect(1).runFor(4 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.formatLog(2)).isEqualTo(cluster.formatLog(1)).startsWith("1 2 ");
+        assertThat(cluster.core(2).repairState()).isEqualTo(Standing.WHOLE);
     }
 
     /** The surviving log may be an outdated version, so none of its entries is known to be committed. */
     @Test
-    void who_has_lost_entries_applies_nothing_of_what_is_left_by_itself() {
-        Scene scene = Scene.of("1 term=2: 1 1 |\n2 lost=2:3 term=2: 1 1 |\n3 term=2: 1 1 |")
-                .settle();
-        assertThat(scene.core(1).commitIndex()).isEqualTo(2);
-        assertThat(scene.core(2).commitIndex()).isZero();
-        assertThat(scene.actor(2).applied).isEmpty();
+    void member_that_lost_entries_applies_nothing_without_a_leader() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 1 |\n2 lost=2:3 term=2: 1 1 |\n3 term=2: 1 1 |")
+                .runUntilIdle();
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(2);
+        assertThat(cluster.core(2).commitIndex()).isZero();
+        assertThat(cluster.member(2).applied).isEmpty();
     }
 
     @Test
-    void who_becomes_whole_does_not_change_its_vote() {
-        Scene scene = Scene.of("1: 1\n2 lost=1:1: 1\n3: 1\n4: 1\n5: 1").isolate(1);
-        assertThat(voteAnswer(scene, vote(1, 2, 2, 1, 1))).isEqualTo(Refusal.NONE);
-        scene.deliver(new TimeoutNow(4, 3, 1)).settle().elapse(4 * Scene.E);
-        assertThat(scene.leader()).isEqualTo(3);
-        assertThat(scene.core(2).standing()).isEqualTo(Standing.WHOLE);
-        assertThat(scene.core(2).term()).isEqualTo(2);
-        assertThat(scene.core(2).votedFor()).isEqualTo(1);
+    void repaired_member_keeps_its_existing_vote() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1: 1\n2 lost=1:1: 1\n3: 1\n4: 1\n5: 1").isolate(1);
+        assertThat(requestVote(cluster, voteRequest(1, 2, 2, 1, 1))).isEqualTo(Refusal.NONE);
+        cluster.deliver(new TimeoutNow(4, 3, 1)).runUntilIdle().runFor(4 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.leader()).isEqualTo(3);
+        assertThat(cluster.core(2).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.core(2).term()).isEqualTo(2);
+        assertThat(cluster.core(2).votedFor()).isEqualTo(1);
     }
 
     /** Acknowledgments do not count while a member may have lost a vote, so the leader needs a new one afterward. */
     @Test
-    void who_becomes_whole_acknowledges_once_more() {
-        Scene scene = Scene.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
-        scene.actor(2).repairHeld = true;
-        scene.elect(1).elapse(4 * Scene.E);
-        scene.isolate(3).propose(1).settle();
-        long last = scene.core(1).lastIndex();
-        assertThat(scene.core(1).commitIndex()).isLessThan(last);
+    void repaired_member_repeats_its_acknowledgment() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
+        cluster.member(2).repairPaused = true;
+        cluster.elect(1).runFor(4 * ScriptedCluster.TIMEOUT);
+        cluster.isolate(3).propose(1).runUntilIdle();
+        long last = cluster.core(1).lastIndex();
+        assertThat(cluster.core(1).commitIndex()).isLessThan(last);
 
-        scene.actor(2).repairHeld = false;
-        scene.settle();
-        assertThat(scene.core(2).standing()).isEqualTo(Standing.WHOLE);
-        assertThat(scene.core(1).commitIndex()).isEqualTo(last);
+        cluster.member(2).repairPaused = false;
+        cluster.runUntilIdle();
+        assertThat(cluster.core(2).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.core(1).commitIndex()).isEqualTo(last);
     }
 
-    private static AppendEntriesReply refusal(Scene scene, long index) {
-        return new AppendEntriesReply(2, 1, 1, false, index, EntryId.ZERO, 0, scene.now(), 0, Standing.REFILLING);
-    }
-
-    @Test
-    void who_has_lost_nobody_knows_how_much_votes_for_nobody() {
-        Scene scene = Scene.of("1 term=2: 1 1\n2 lost term=2: 1 1\n3 term=2: 1 1");
-        assertThat(voteAnswer(scene, vote(1, 2, 3, 2, 9))).isEqualTo(Refusal.IN_REPAIR);
+    private static AppendEntriesReply appendRejection(ScriptedCluster cluster, long index) {
+        return new AppendEntriesReply(2, 1, 1, false, index, EntryId.ZERO, 0, cluster.now(), 0, Standing.REFILLING);
     }
 
     @Test
-    void the_end_of_a_repair_is_reported_and_acknowledged_to_nobody_if_the_leader_is_gone() {
-        Scene scene = Scene.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
-        scene.actor(2).repairHeld = true;
-        scene.elect(1).elapse(Scene.HEARTBEAT).isolate(2).pass(2 * Scene.E);
-        scene.deliver(Given.vote(3, 2, 9, 3, 9));
-
-        scene.actor(2).repairHeld = false;
-        scene.forget().settle();
-
-        assertThat(scene.actor(2).repairs).singleElement().asString().contains("from the leader");
-        assertThat(scene.sent(AppendEntriesReply.class)).isEmpty();
+    void member_that_lost_an_unknown_number_of_entries_rejects_all_candidates() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 1\n2 lost term=2: 1 1\n3 term=2: 1 1");
+        assertThat(requestVote(cluster, voteRequest(1, 2, 3, 2, 9))).isEqualTo(Refusal.IN_REPAIR);
     }
 
     @Test
-    void a_marker_that_was_lost_is_due_again_after_an_election_timeout() {
-        Scene scene = Scene.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
+    void repair_that_ends_without_a_leader_is_reported_but_sends_no_acknowledgment() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
+        cluster.member(2).repairPaused = true;
+        cluster.elect(1).runFor(ScriptedCluster.HEARTBEAT).isolate(2).advanceClock(2 * ScriptedCluster.TIMEOUT);
+        cluster.deliver(Fixtures.voteRequest(3, 2, 9, 3, 9));
 
-        scene.drop(ForwardProposals.class::isInstance).elect(1);
+        cluster.member(2).repairPaused = false;
+        cluster.clearSentMessages().runUntilIdle();
 
-        assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(scene.now() + Scene.E);
+        assertThat(cluster.member(2).repairs).singleElement().asString().contains("from the leader");
+        assertThat(cluster.sentMessages(AppendEntriesReply.class)).isEmpty();
+    }
+
+    @Test
+    void lost_repair_marker_is_retried_after_an_election_timeout() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
+
+        cluster.dropMessages(ForwardProposals.class::isInstance).elect(1);
+
+        assertThat(cluster.core(2).nextDeadlineNanos()).isEqualTo(cluster.now() + ScriptedCluster.TIMEOUT);
     }
 }

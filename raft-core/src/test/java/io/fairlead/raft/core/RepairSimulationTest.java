@@ -21,26 +21,26 @@ class RepairSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void what_a_minority_lost_is_given_back(long seed) {
+    void data_lost_by_a_minority_is_restored(long seed) {
         SplitMix choice = new SplitMix(seed ^ 0x2545F4914F6CDD1DL);
-        int size = 3 + (int) choice.below(4);
+        int size = 3 + (int) choice.nextBelow(4);
         CoreCluster cluster = new CoreCluster(seed, size);
         List<CoreCluster.Node> nodes = new ArrayList<>(cluster.nodes.values());
-        boolean keepsState = choice.below(2) == 0;
+        boolean keepsState = choice.nextBelow(2) == 0;
         nodes.forEach(node -> node.keepsState = keepsState);
         cluster.awaitLeader().propose(-1);
         cluster.run(2_000 * CoreCluster.MILLIS); // Let all members finish bootstrapping.
         assertThat(nodes).allSatisfy(node -> assertThat(node.standing).isEqualTo(Standing.WHOLE));
 
-        cluster.lossPercent = (int) choice.below(15);
-        cluster.repeatPercent = (int) choice.below(20);
-        cluster.maxDelayNanos = (1 + choice.below(100)) * CoreCluster.MILLIS;
+        cluster.lossPercent = (int) choice.nextBelow(15);
+        cluster.duplicatePercent = (int) choice.nextBelow(20);
+        cluster.maxDelayNanos = (1 + choice.nextBelow(100)) * CoreCluster.MILLIS;
         long value = 0;
         int losses = 0;
         for (int round = 0; round < 60; round++) {
-            CoreCluster.Node node = nodes.get((int) choice.below(size));
-            switch ((int) choice.below(8)) {
-                case 0, 1, 2 -> losses += loseSomething(nodes, node, choice);
+            CoreCluster.Node node = nodes.get((int) choice.nextBelow(size));
+            switch ((int) choice.nextBelow(8)) {
+                case 0, 1, 2 -> losses += injectDataLoss(nodes, node, choice);
                 case 3 -> cluster.isolate(node.id);
                 case 4 -> cluster.heal();
                 case 5 -> {
@@ -50,7 +50,7 @@ class RepairSimulationTest {
                 }
                 case 6 -> {
                     if (node.up) {
-                        node.input(() -> node.server.transferLeadership(1, 0, cluster.now));
+                        node.runStep(() -> node.server.transferLeadership(1, 0, cluster.now));
                     }
                 }
                 default -> {
@@ -60,17 +60,17 @@ class RepairSimulationTest {
                 }
             }
             for (CoreCluster.Node any : nodes) {
-                if (!any.up && choice.below(3) == 0) {
+                if (!any.up && choice.nextBelow(3) == 0) {
                     any.start();
                 }
                 for (int i = 0; i < 5 && any.up; i++) {
                     any.propose(++value);
                 }
             }
-            cluster.run(choice.below(300) * CoreCluster.MILLIS);
+            cluster.run(choice.nextBelow(300) * CoreCluster.MILLIS);
         }
 
-        CoreCluster.Node leader = cluster.recover();
+        CoreCluster.Node leader = cluster.endFaultsAndAwaitLeader();
         long last = ++value;
         leader.propose(last);
         cluster.run(4_000 * CoreCluster.MILLIS);
@@ -78,7 +78,7 @@ class RepairSimulationTest {
         for (CoreCluster.Node node : nodes) {
             assertThat(node.state).as(() -> "seed " + seed + "\n" + cluster).contains(last);
             assertThat(node.state).isEqualTo(leader.state);
-            assertThat(node.server.standing())
+            assertThat(node.server.repairState())
                     .as("seed " + seed + " member " + node.id)
                     .isEqualTo(Standing.WHOLE);
         }
@@ -92,27 +92,27 @@ class RepairSimulationTest {
      */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void a_cluster_is_founded_once(long seed) {
+    void cluster_is_bootstrapped_at_most_once_despite_wiped_disks(long seed) {
         SplitMix choice = new SplitMix(seed ^ 0x6A09E667F3BCC909L);
-        int size = 2 + (int) choice.below(4);
+        int size = 2 + (int) choice.nextBelow(4);
         CoreCluster cluster = new CoreCluster(seed, size);
         List<CoreCluster.Node> nodes = new ArrayList<>(cluster.nodes.values());
-        cluster.lossPercent = (int) choice.below(30);
-        cluster.repeatPercent = (int) choice.below(60);
-        cluster.maxDelayNanos = (1 + choice.below(200)) * CoreCluster.MILLIS;
-        TreeSet<Long> hurt = new TreeSet<>();
+        cluster.lossPercent = (int) choice.nextBelow(30);
+        cluster.duplicatePercent = (int) choice.nextBelow(60);
+        cluster.maxDelayNanos = (1 + choice.nextBelow(200)) * CoreCluster.MILLIS;
+        TreeSet<Long> inRepair = new TreeSet<>();
         long value = 0;
         for (int round = 0; round < 60; round++) {
-            CoreCluster.Node node = nodes.get((int) choice.below(size));
-            nodes.stream().filter(each -> each.standing == Standing.WHOLE).forEach(each -> hurt.remove(each.id));
-            switch ((int) choice.below(5)) {
+            CoreCluster.Node node = nodes.get((int) choice.nextBelow(size));
+            nodes.stream().filter(each -> each.standing == Standing.WHOLE).forEach(each -> inRepair.remove(each.id));
+            switch ((int) choice.nextBelow(5)) {
                 case 0, 1 -> {
-                    if (hurt.contains(node.id) || hurt.size() < (size - 1) / 2) {
-                        hurt.add(node.id);
+                    if (inRepair.contains(node.id) || inRepair.size() < (size - 1) / 2) {
+                        inRepair.add(node.id);
                         if (node.up) {
                             node.crash();
                         }
-                        node.wipe();
+                        node.wipeDisk();
                     }
                 }
                 case 2 -> cluster.isolate(node.id);
@@ -124,35 +124,35 @@ class RepairSimulationTest {
                 }
             }
             for (CoreCluster.Node any : nodes) {
-                if (!any.up && choice.below(2) == 0) {
+                if (!any.up && choice.nextBelow(2) == 0) {
                     any.start();
                 }
                 if (any.up) {
                     any.propose(++value);
                 }
             }
-            cluster.run(choice.below(200) * CoreCluster.MILLIS);
+            cluster.run(choice.nextBelow(200) * CoreCluster.MILLIS);
         }
     }
 
     /** Makes a member lose data if only a minority is then in repair. Returns 1 if it did, otherwise 0. */
-    private static int loseSomething(List<CoreCluster.Node> nodes, CoreCluster.Node node, SplitMix choice) {
-        long hurt = nodes.stream()
+    private static int injectDataLoss(List<CoreCluster.Node> nodes, CoreCluster.Node node, SplitMix choice) {
+        long inRepair = nodes.stream()
                 .filter(each -> each != node && each.standing != Standing.WHOLE)
                 .count();
-        if (hurt >= (nodes.size() - 1) / 2) {
+        if (inRepair >= (nodes.size() - 1) / 2) {
             return 0;
         }
         if (node.up) {
             node.crash();
         }
-        int sort = (int) choice.below(5);
-        if (sort == 0) {
-            node.wipe();
+        int kind = (int) choice.nextBelow(5);
+        if (kind == 0) {
+            node.wipeDisk();
         } else {
             int written = node.batchesWritten();
-            int lost = (int) choice.below(Math.min(written, sort == 1 ? 1000 : 10) + 1L);
-            node.lose(written - lost, choice.below(2) == 0);
+            int lost = (int) choice.nextBelow(Math.min(written, kind == 1 ? 1000 : 10) + 1L);
+            node.loseWrites(written - lost, choice.nextBelow(2) == 0);
         }
         return 1;
     }

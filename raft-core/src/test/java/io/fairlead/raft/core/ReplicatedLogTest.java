@@ -25,14 +25,14 @@ class ReplicatedLogTest {
                 .stamp(term, index);
     }
 
-    private static ReplicatedLog log(long... terms) {
+    private static ReplicatedLog newLog(long... terms) {
         ReplicatedLog log = new ReplicatedLog(
-                new Restored(
+                new RestoredState(
                         HardState.INITIAL,
                         EntryId.ZERO,
                         EntryId.ZERO,
                         List.of(),
-                        List.of(new Restored.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
+                        List.of(new RestoredState.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
                         List.of(),
                         0,
                         Standing.WHOLE,
@@ -46,14 +46,14 @@ class ReplicatedLogTest {
 
     /** The commit index on disk is a hint, and may be ahead of the log that survived. */
     @Test
-    void commitHintBeyondTheLogIsNotBelieved() {
+    void restored_commit_index_is_capped_at_the_last_log_index() {
         ReplicatedLog log = new ReplicatedLog(
-                new Restored(
+                new RestoredState(
                         new HardState(1, 0, 9),
                         EntryId.ZERO,
                         new EntryId(1, 2),
                         List.of(new EntryId(1, 1)),
-                        List.of(new Restored.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
+                        List.of(new RestoredState.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
                         List.of(entry(1, 1, 0), entry(1, 2, 0)),
                         0,
                         Standing.WHOLE,
@@ -65,14 +65,14 @@ class ReplicatedLogTest {
     /** The log has entries of terms 2, 2, 5, 5 and 5. */
     @ParameterizedTest
     @CsvSource({"5, 9, 5", "5, 5, 5", "5, 2, 2", "5, 1, 0", "3, 4, 2", "2, 2, 2", "2, 1, 0", "9, 2, 2"})
-    void largestIndexOfTermAtMost(long index, long term, long expected) {
-        ReplicatedLog log = log(2, 2, 5, 5, 5);
+    void conflict_hint_is_the_last_index_with_at_most_the_given_term(long index, long term, long expected) {
+        ReplicatedLog log = newLog(2, 2, 5, 5, 5);
         assertThat(log.conflictHint(new EntryId(term, index)).index()).isEqualTo(expected);
     }
 
     @Test
-    void termsAroundTheEnds() {
-        ReplicatedLog log = log(1, 1, 2, 2, 3);
+    void terms_are_known_from_the_last_compacted_entry_to_the_log_end() {
+        ReplicatedLog log = newLog(1, 1, 2, 2, 3);
         apply(log, 4);
         log.compactTo(4);
         assertThat(log.firstIndex()).isEqualTo(4);
@@ -87,16 +87,16 @@ class ReplicatedLogTest {
     }
 
     private static void apply(ReplicatedLog log, long index) {
-        log.issued(index, 9);
-        log.persisted(index);
+        log.onWriteSubmitted(index, 9);
+        log.onPersisted(index);
         log.commitTo(index);
-        log.handOut(Long.MAX_VALUE, new CountingOutbox());
-        log.applied(index);
+        log.applyCommitted(Long.MAX_VALUE, new CountingOutbox());
+        log.onApplied(index);
     }
 
     @Test
-    void whatALogRefuses() {
-        ReplicatedLog log = log(1, 2);
+    void log_rejects_gaps_decreasing_terms_and_invalid_commits_or_truncations() {
+        ReplicatedLog log = newLog(1, 2);
         assertThatThrownBy(() -> log.append(entry(2, 4, 0))).isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> log.append(entry(1, 3, 0))).isInstanceOf(InvariantViolation.class);
         log.commitTo(1);
@@ -109,85 +109,85 @@ class ReplicatedLogTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "49, 1", "98, 2", "146, 2", "147, 3", "100000, 5"})
-    void slicesHoldWhatFitsAndAtLeastOne(int maxBytes, int expected) {
-        assertThat(log(1, 1, 1, 1, 1).tail().entries(1, maxBytes)).hasSize(expected);
+    void log_slice_respects_the_byte_limit_but_has_at_least_one_entry(int maxBytes, int expected) {
+        assertThat(newLog(1, 1, 1, 1, 1).tail().entries(1, maxBytes)).hasSize(expected);
     }
 
     @Test
-    void durableIsWhatIsStillThere() {
-        ReplicatedLog log = log(1, 1, 1);
-        log.issued(1, 1);
+    void completed_write_makes_only_untruncated_entries_durable() {
+        ReplicatedLog log = newLog(1, 1, 1);
+        log.onWriteSubmitted(1, 1);
         log.truncateFrom(2);
         log.append(entry(2, 2, 0));
         log.append(entry(2, 3, 0));
-        log.issued(2, 2);
+        log.onWriteSubmitted(2, 2);
 
-        assertThat(log.persisted(1)).isEqualTo(1);
+        assertThat(log.onPersisted(1)).isEqualTo(1);
         assertThat(log.durableIndex()).isEqualTo(1);
-        assertThat(log.persisted(2)).isEqualTo(2);
+        assertThat(log.onPersisted(2)).isEqualTo(2);
         assertThat(log.durableIndex()).isEqualTo(3);
     }
 
     @Test
-    void oneReportCoversAllBatchesBefore() {
-        ReplicatedLog log = log(1);
-        log.issued(1, 1);
+    void completion_of_a_disk_batch_covers_all_earlier_batches() {
+        ReplicatedLog log = newLog(1);
+        log.onWriteSubmitted(1, 1);
         log.append(entry(1, 2, 0));
-        log.issued(2, 1);
-        log.persisted(2);
+        log.onWriteSubmitted(2, 1);
+        log.onPersisted(2);
         assertThat(log.durableIndex()).isEqualTo(2);
-        log.persisted(1);
+        log.onPersisted(1);
         assertThat(log.durableIndex()).isEqualTo(2);
     }
 
     @Test
-    void handOutsAreInOrderAndWithinTheBudget() {
-        ReplicatedLog log = log(1, 1, 1, 1, 1, 1);
+    void durable_entries_are_applied_in_order_within_the_byte_budget() {
+        ReplicatedLog log = newLog(1, 1, 1, 1, 1, 1);
         CountingOutbox outbox = new CountingOutbox();
         log.commitTo(6);
-        log.handOut(100, outbox);
-        assertThat(outbox.handed).as("nothing is durable").isEmpty();
+        log.applyCommitted(100, outbox);
+        assertThat(outbox.appliedIndexes).as("nothing is durable").isEmpty();
 
-        log.issued(1, 1);
-        log.persisted(1);
-        log.handOut(100, outbox);
-        assertThat(outbox.handed).containsExactly(1L, 2L, 3L);
-        log.handOut(100, outbox);
-        assertThat(outbox.handed).hasSize(3);
-        log.applied(1);
-        log.handOut(100, outbox);
-        assertThat(outbox.handed).containsExactly(1L, 2L, 3L, 4L);
-        log.applied(4);
-        log.handOut(100, outbox);
-        assertThat(outbox.handed).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
-        assertThatThrownBy(() -> log.applied(7)).isInstanceOf(InvariantViolation.class);
+        log.onWriteSubmitted(1, 1);
+        log.onPersisted(1);
+        log.applyCommitted(100, outbox);
+        assertThat(outbox.appliedIndexes).containsExactly(1L, 2L, 3L);
+        log.applyCommitted(100, outbox);
+        assertThat(outbox.appliedIndexes).hasSize(3);
+        log.onApplied(1);
+        log.applyCommitted(100, outbox);
+        assertThat(outbox.appliedIndexes).containsExactly(1L, 2L, 3L, 4L);
+        log.onApplied(4);
+        log.applyCommitted(100, outbox);
+        assertThat(outbox.appliedIndexes).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+        assertThatThrownBy(() -> log.onApplied(7)).isInstanceOf(InvariantViolation.class);
     }
 
     /** Each entry has 49 bytes. */
     @ParameterizedTest
     @CsvSource({"3, 98, 2", "6, 98, 2", "6, 99, 3"})
-    void theBudgetEndsAtItsLastByte(long committed, long budget, int expected) {
-        ReplicatedLog log = log(1, 1, 1, 1, 1, 1);
+    void apply_batch_ends_when_the_byte_budget_is_reached(long committed, long budget, int expected) {
+        ReplicatedLog log = newLog(1, 1, 1, 1, 1, 1);
         CountingOutbox outbox = new CountingOutbox();
-        log.issued(1, 1);
-        log.persisted(1);
+        log.onWriteSubmitted(1, 1);
+        log.onPersisted(1);
         log.commitTo(committed);
-        log.handOut(budget, outbox);
-        assertThat(outbox.handed).hasSize(expected);
-        assertThat(outbox.portions).isOne();
+        log.applyCommitted(budget, outbox);
+        assertThat(outbox.appliedIndexes).hasSize(expected);
+        assertThat(outbox.batches).isOne();
     }
 
     /**
      * A follower cannot report the term of a compacted entry. The leader must not go back to index 0 because of that.
      */
     @Test
-    void aHintWithoutATermIsFollowedAsItIs() {
-        assertThat(log(1, 1, 2, 2).probeAfter(new EntryId(0, 3))).isEqualTo(3);
+    void conflict_hint_without_a_term_is_used_unchanged() {
+        assertThat(newLog(1, 1, 2, 2).probeIndexForHint(new EntryId(0, 3))).isEqualTo(3);
     }
 
     @Test
-    void memoryOfABurstIsGivenBack() {
-        ReplicatedLog log = log();
+    void log_cache_shrinks_after_a_burst() {
+        ReplicatedLog log = newLog();
         for (long index = 1; index <= 100_000; index++) {
             log.append(entry(1, index, 0));
         }
@@ -197,7 +197,7 @@ class ReplicatedLogTest {
             log.evict(1);
         }
         assertThat(log.tail().capacity()).isLessThan(1000);
-        for (long index = log.tail().first(); index <= log.lastIndex(); index++) {
+        for (long index = log.tail().firstIndex(); index <= log.lastIndex(); index++) {
             assertThat(log.tail().entries(index, 1).get(0).index()).isEqualTo(index);
         }
         for (long index = 100_001; index <= 101_000; index++) {
@@ -207,42 +207,42 @@ class ReplicatedLogTest {
     }
 
     @Test
-    void termsAndPointersAgreeWithAPlainList() {
+    void log_terms_and_indexes_match_a_reference_model() {
         SplitMix random = new SplitMix(11);
         for (int round = 0; round < 200; round++) {
-            ReplicatedLog log = log();
+            ReplicatedLog log = newLog();
             List<Long> model = new ArrayList<>();
             long term = 1;
             long batch = 0;
             for (int step = 0; step < 200; step++) {
-                long what = random.below(10);
-                if (what < 6) {
-                    term += random.below(2);
-                    log.append(entry(term, model.size() + 1L, (int) random.below(50)));
+                long operation = random.nextBelow(10);
+                if (operation < 6) {
+                    term += random.nextBelow(2);
+                    log.append(entry(term, model.size() + 1L, (int) random.nextBelow(50)));
                     model.add(term);
-                } else if (what < 8 && model.size() > log.commitIndex()) {
-                    long from = log.commitIndex() + 1 + random.below(model.size() - log.commitIndex());
+                } else if (operation < 8 && model.size() > log.commitIndex()) {
+                    long from = log.commitIndex() + 1 + random.nextBelow(model.size() - log.commitIndex());
                     log.truncateFrom(from);
                     model.subList((int) from - 1, model.size()).clear();
-                } else if (what == 8) {
-                    log.issued(++batch, term);
+                } else if (operation == 8) {
+                    log.onWriteSubmitted(++batch, term);
                 } else {
-                    log.persisted(batch);
-                    log.commitTo(log.durableIndex() - Math.min(log.durableIndex(), random.below(5)));
+                    log.onPersisted(batch);
+                    log.commitTo(log.durableIndex() - Math.min(log.durableIndex(), random.nextBelow(5)));
                     CountingOutbox outbox = new CountingOutbox();
-                    log.handOut(Long.MAX_VALUE, outbox);
-                    if (!outbox.handed.isEmpty()) {
-                        log.applied(outbox.handed.get(outbox.handed.size() - 1));
+                    log.applyCommitted(Long.MAX_VALUE, outbox);
+                    if (!outbox.appliedIndexes.isEmpty()) {
+                        log.onApplied(outbox.appliedIndexes.get(outbox.appliedIndexes.size() - 1));
                     }
-                    log.evict(1 + random.below(40));
-                    log.compactTo(log.appliedIndex() - Math.min(log.appliedIndex(), random.below(20)));
+                    log.evict(1 + random.nextBelow(40));
+                    log.compactTo(log.appliedIndex() - Math.min(log.appliedIndex(), random.nextBelow(20)));
                 }
                 assertThat(log.lastIndex()).isEqualTo(model.size());
                 assertThat(log.durableIndex()).isLessThanOrEqualTo(log.lastIndex());
                 for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
                     assertThat(log.termAt(index)).isEqualTo(model.get((int) index - 1));
                 }
-                for (long index = log.tail().first(); index <= log.lastIndex(); index++) {
+                for (long index = log.tail().firstIndex(); index <= log.lastIndex(); index++) {
                     assertThat(log.tail().entries(index, 1).get(0).index()).isEqualTo(index);
                 }
             }
@@ -250,24 +250,24 @@ class ReplicatedLogTest {
     }
 
     /** Records the indexes that are passed to the state machine. */
-    private static final class CountingOutbox extends NoOutbox {
-        final List<Long> handed = new ArrayList<>();
-        int portions;
+    private static final class CountingOutbox extends NoOpOutbox {
+        final List<Long> appliedIndexes = new ArrayList<>();
+        int batches;
 
         @Override
         public void apply(long from, long to, List<Entry> entries) {
-            portions++;
+            batches++;
             for (long index = from; index <= to; index++) {
-                handed.add(index);
+                appliedIndexes.add(index);
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whatIsHandedOutAgreesWithAPlainList(long seed) {
+    void cached_entries_match_a_reference_model(long seed) {
         Random random = new Random(seed);
-        ReplicatedLog log = log();
+        ReplicatedLog log = newLog();
         List<Entry> model = new ArrayList<>();
         for (int step = 1; step <= 3000; step++) {
             int burst = random.nextInt(40) == 0 ? 400 : random.nextInt(4);
@@ -285,21 +285,21 @@ class ReplicatedLogTest {
                 apply(log, log.commitIndex() + random.nextInt((int) (log.lastIndex() - log.commitIndex() + 1)));
                 log.evict(1 + random.nextInt(1000));
             }
-            if (log.tail().first() <= log.lastIndex()) {
-                int tail = (int) (log.lastIndex() - log.tail().first()) + 1;
-                long from = log.tail().first() + random.nextInt(tail);
+            if (log.tail().firstIndex() <= log.lastIndex()) {
+                int tail = (int) (log.lastIndex() - log.tail().firstIndex()) + 1;
+                long from = log.tail().firstIndex() + random.nextInt(tail);
                 int maxBytes = 1 + random.nextInt(2000);
-                assertThat(log.tail().entries(from, maxBytes)).isEqualTo(expected(model, from, maxBytes));
-                assertThat(log.tail().bytes(from, log.lastIndex()))
+                assertThat(log.tail().entries(from, maxBytes)).isEqualTo(expectedEntries(model, from, maxBytes));
+                assertThat(log.tail().bytesInRange(from, log.lastIndex()))
                         .isEqualTo(model.subList((int) from - 1, model.size()).stream()
                                 .mapToLong(Entry::encodedLength)
                                 .sum());
             }
         }
-        assertThat(log.tail().first()).isGreaterThan(1);
+        assertThat(log.tail().firstIndex()).isGreaterThan(1);
     }
 
-    private static List<Entry> expected(List<Entry> model, long from, int maxBytes) {
+    private static List<Entry> expectedEntries(List<Entry> model, long from, int maxBytes) {
         List<Entry> expected = new ArrayList<>();
         int bytes = 0;
         for (Entry entry : model.subList((int) from - 1, model.size())) {

@@ -12,30 +12,30 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Elections that need more time than the election timeout, because votes must be synced first. */
 class SlowElectionsTest {
     /** Lets time pass until all members follow one leader that has committed an entry. */
-    private static boolean electsWithin(Scene scene, long limitMillis, long... syncMillis) {
+    private static boolean runUntilLeaderElected(ScriptedCluster cluster, long limitMillis, long... syncMillis) {
         record Sync(long endMillis, int batches) {}
         Map<Long, Sync> running = new HashMap<>();
         for (int id = 1; id <= syncMillis.length; id++) {
-            scene.actor(id).diskHeld = true;
+            cluster.member(id).diskPaused = true;
         }
         for (long millis = 0; millis < limitMillis; millis++) {
-            scene.elapse(Scene.MILLIS);
-            boolean isLed = scene.leader() != 0;
+            cluster.runFor(ScriptedCluster.MILLIS);
+            boolean hasLeader = cluster.leader() != 0;
             for (long id = 1; id <= syncMillis.length; id++) {
-                Actor actor = scene.actor(id);
+                ScriptedMember member = cluster.member(id);
                 Sync sync = running.get(id);
-                if (sync == null && !actor.writing.isEmpty()) {
-                    running.put(id, new Sync(millis + syncMillis[(int) id - 1], actor.writing.size()));
+                if (sync == null && !member.pendingWrites.isEmpty()) {
+                    running.put(id, new Sync(millis + syncMillis[(int) id - 1], member.pendingWrites.size()));
                 } else if (sync != null && millis >= sync.endMillis()) {
                     for (int i = 0; i < sync.batches(); i++) {
-                        actor.sync();
+                        member.sync();
                     }
                     running.remove(id);
                 }
-                isLed &= scene.core(id).leader() == scene.leader()
-                        && scene.core(id).commitIndex() > 0;
+                hasLeader &= cluster.core(id).leader() == cluster.leader()
+                        && cluster.core(id).commitIndex() > 0;
             }
-            if (isLed) {
+            if (hasLeader) {
                 return true;
             }
         }
@@ -44,61 +44,65 @@ class SlowElectionsTest {
 
     @ParameterizedTest
     @CsvSource({"200, 200, 200", "280, 280, 280", "1, 400, 400"})
-    void aLeaderIsElectedAlthoughASyncTakesLongerThanTheTimeout(long first, long second, long third) {
+    void leader_is_elected_although_a_sync_takes_longer_than_the_timeout(long first, long second, long third) {
         for (int seed = 0; seed < 50; seed++) {
-            Scene scene = Scene.of(3);
+            ScriptedCluster cluster = ScriptedCluster.of(3);
             for (int i = 0; i < seed; i++) {
-                scene.restart(1).restart(2).restart(3); // Each restart gives the member a different random seed.
+                cluster.restart(1).restart(2).restart(3); // Each restart gives the member a different random seed.
             }
-            assertThat(electsWithin(scene, 10_000, first, second, third))
-                    .as("seed %d%n%s", seed, scene)
+            assertThat(runUntilLeaderElected(cluster, 10_000, first, second, third))
+                    .as("seed %d%n%s", seed, cluster)
                     .isTrue();
         }
     }
 
     /** Member 1 starts an election whose votes are lost. Returns how long it then waits. */
-    private static long waitAfterElection(Scene scene) {
-        scene.drop(RequestVoteReply.class::isInstance).timeout(1).settle().heal();
-        assertThat(scene.role(1)).isEqualTo("CANDIDATE");
-        return scene.core(1).nextDeadlineNanos() - scene.now();
+    private static long failElectionAndGetTimeout(ScriptedCluster cluster) {
+        cluster.dropMessages(RequestVoteReply.class::isInstance)
+                .expireTimer(1)
+                .runUntilIdle()
+                .healNetwork();
+        assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
+        return cluster.core(1).nextDeadlineNanos() - cluster.now();
     }
 
     @Test
-    void theTimeoutDoublesFromTheThirdElectionUpToALimit() {
-        Scene scene = Scene.of(3);
+    void election_timeout_doubles_from_the_third_failed_election_up_to_a_limit() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
         for (long factor : new long[] {1, 1, 2, 4, 8, 8, 8}) {
-            assertThat(waitAfterElection(scene)).isBetween(factor * Scene.E, 2 * factor * Scene.E);
+            assertThat(failElectionAndGetTimeout(cluster))
+                    .isBetween(factor * ScriptedCluster.TIMEOUT, 2 * factor * ScriptedCluster.TIMEOUT);
         }
     }
 
     @Test
-    void theTimeoutIsNormalAgainOnceThereIsALeader() {
-        Scene scene = Scene.of(3);
+    void election_timeout_returns_to_normal_once_a_leader_is_elected() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
         for (int i = 0; i < 5; i++) {
-            waitAfterElection(scene);
+            failElectionAndGetTimeout(cluster);
         }
-        scene.elect(1).isolate(1).elapse(2 * Scene.E + 2 * Scene.HEARTBEAT);
+        cluster.elect(1).isolate(1).runFor(2 * ScriptedCluster.TIMEOUT + 2 * ScriptedCluster.HEARTBEAT);
 
-        assertThat(scene.role(1)).isNotEqualTo("LEADER");
-        assertThat(scene.core(1).nextDeadlineNanos() - scene.now()).isLessThan(2 * Scene.E);
+        assertThat(cluster.role(1)).isNotEqualTo("LEADER");
+        assertThat(cluster.core(1).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
     }
 
     @Test
-    void aFollowerUsesTheNormalTimeoutAfterFailedElections() {
-        Scene scene = Scene.of(3);
+    void follower_uses_the_normal_timeout_after_failed_elections() {
+        ScriptedCluster cluster = ScriptedCluster.of(3);
         for (int i = 0; i < 5; i++) {
-            waitAfterElection(scene);
+            failElectionAndGetTimeout(cluster);
         }
-        scene.elect(2).elapse(2 * Scene.HEARTBEAT);
+        cluster.elect(2).runFor(2 * ScriptedCluster.HEARTBEAT);
 
-        assertThat(scene.core(1).leader()).isEqualTo(2);
-        assertThat(scene.core(1).nextDeadlineNanos() - scene.now()).isLessThan(2 * Scene.E);
+        assertThat(cluster.core(1).leader()).isEqualTo(2);
+        assertThat(cluster.core(1).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
     }
 
     @Test
-    void aPartitionDoesNotRaiseTheTimeout() {
-        Scene scene = Scene.led(3).isolate(3).elapse(50 * Scene.E);
+    void partition_does_not_raise_the_timeout() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3).runFor(50 * ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.core(3).nextDeadlineNanos() - scene.now()).isLessThan(2 * Scene.E);
+        assertThat(cluster.core(3).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
     }
 }

@@ -25,31 +25,35 @@ class SlowNetworkTest {
     }
 
     /** Proposes ten times per second, and returns the longest time in which nothing was committed. */
-    private static long longestGapMillis(int seed, int delay, int jitter, int lossPercent, int members) {
+    private static long measureLongestCommitGapMillis(int seed, int delay, int jitter, int lossPercent, int members) {
         Random random = new Random(seed);
-        Scene scene = Scene.of(3);
+        ScriptedCluster cluster = ScriptedCluster.of(3);
         for (int i = 0; i < seed; i++) {
-            scene.nextSeed();
+            cluster.nextSeed();
         }
-        scene.restart(1).restart(2).restart(3).elapse(5 * Scene.E).hold(any -> true);
+        cluster.restart(1)
+                .restart(2)
+                .restart(3)
+                .runFor(5 * ScriptedCluster.TIMEOUT)
+                .holdMessages(any -> true);
         if (members == 2) {
-            scene.crash(scene.leader() % 3 + 1);
+            cluster.crash(cluster.leader() % 3 + 1);
         }
         Map<Long, Link> links = new TreeMap<>();
         long committed = 0;
         long committedMillis = 0;
         long longest = 0;
         for (long millis = 0; millis < DURATION_MILLIS; millis++) {
-            scene.elapse(Scene.MILLIS).forget();
-            for (RaftMessage message : scene.held) {
+            cluster.runFor(ScriptedCluster.MILLIS).clearSentMessages();
+            for (RaftMessage message : cluster.held) {
                 links.computeIfAbsent(10 * message.from() + message.to(), any -> new Link())
                         .waiting
                         .add(message);
             }
-            scene.held.clear();
+            cluster.held.clear();
             for (Link link : links.values()) {
                 if (millis >= link.arrivalMillis) {
-                    link.inFlight.forEach(scene::deliver);
+                    link.inFlight.forEach(cluster::deliver);
                     link.inFlight = List.copyOf(link.waiting);
                     link.waiting.clear();
                     if (!link.inFlight.isEmpty()) {
@@ -60,13 +64,13 @@ class SlowNetworkTest {
                     }
                 }
             }
-            long leader = scene.leader();
-            if (leader != 0 && scene.core(leader).commitIndex() > committed) {
-                committed = scene.core(leader).commitIndex();
+            long leader = cluster.leader();
+            if (leader != 0 && cluster.core(leader).commitIndex() > committed) {
+                committed = cluster.core(leader).commitIndex();
                 committedMillis = millis;
             }
             if (leader != 0 && millis % 100 == 0) {
-                scene.propose(leader);
+                cluster.propose(leader);
             }
             longest = Math.max(longest, millis - committedMillis);
         }
@@ -75,57 +79,67 @@ class SlowNetworkTest {
 
     @ParameterizedTest
     @CsvSource({"25, 50, 10, 3", "25, 50, 10, 2", "50, 100, 20, 3"})
-    void writesStopForLessThanFiveSeconds(int delay, int jitter, int lossPercent, int members) {
+    void writes_on_a_slow_lossy_network_never_stall_for_five_seconds(
+            int delay, int jitter, int lossPercent, int members) {
         for (int seed = 0; seed < 30; seed++) {
-            assertThat(longestGapMillis(seed, delay, jitter, lossPercent, members))
+            assertThat(measureLongestCommitGapMillis(seed, delay, jitter, lossPercent, members))
                     .as("seed %d", seed)
                     .isLessThan(5_000);
         }
     }
 
     /** Returns a cluster in which the responses to the leader were once delayed by {@code nanos}. */
-    private static Scene afterLateResponses(long nanos) {
-        return Scene.led(3)
-                .hold(message -> message.to() == 1)
-                .elapse(nanos)
-                .heal()
-                .settle();
+    private static ScriptedCluster clusterAfterDelayedResponses(long nanos) {
+        return ScriptedCluster.withLeader(3)
+                .holdMessages(message -> message.to() == 1)
+                .runFor(nanos)
+                .healNetwork()
+                .runUntilIdle();
     }
 
     @Test
-    void aLeaderWaitsLongerForAQuorumThatWasSlowButStillStepsDown() {
-        Scene scene = afterLateResponses(3 * Scene.E / 2).isolate(1).elapse(4 * Scene.E);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
+    void leader_waits_longer_for_a_quorum_that_was_slow_but_still_steps_down() {
+        ScriptedCluster cluster = clusterAfterDelayedResponses(3 * ScriptedCluster.TIMEOUT / 2)
+                .isolate(1)
+                .runFor(4 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
 
-        assertThat(scene.elapse(6 * Scene.E + Scene.HEARTBEAT).role(1)).isNotEqualTo("LEADER");
-    }
-
-    @Test
-    void aLeaderStepsDownAfterTheNormalTimeOnceTheNetworkIsFastAgain() {
-        Scene scene = afterLateResponses(3 * Scene.E / 2).elapse(33 * Scene.E);
-        assertThat(scene.role(1)).isEqualTo("LEADER");
-
-        assertThat(scene.isolate(1).elapse(2 * Scene.E + Scene.HEARTBEAT).role(1))
+        assertThat(cluster.runFor(6 * ScriptedCluster.TIMEOUT + ScriptedCluster.HEARTBEAT)
+                        .role(1))
                 .isNotEqualTo("LEADER");
     }
 
     @Test
-    void oneSlowFollowerDoesNotDelayTheStepDown() {
-        Scene scene = Scene.led(3)
-                .hold(message -> message.from() == 3)
-                .elapse(4 * Scene.E)
-                .heal()
-                .settle();
+    void leader_steps_down_after_the_normal_time_once_the_network_is_fast_again() {
+        ScriptedCluster cluster =
+                clusterAfterDelayedResponses(3 * ScriptedCluster.TIMEOUT / 2).runFor(33 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
 
-        assertThat(scene.isolate(1).elapse(2 * Scene.E + Scene.HEARTBEAT).role(1))
+        assertThat(cluster.isolate(1)
+                        .runFor(2 * ScriptedCluster.TIMEOUT + ScriptedCluster.HEARTBEAT)
+                        .role(1))
                 .isNotEqualTo("LEADER");
     }
 
     @Test
-    void theExtensionIsLimited() {
-        QuorumLatency latency = new QuorumLatency(Scene.E, 0, 0);
-        latency.record(100 * Scene.E, 0);
+    void one_slow_follower_does_not_delay_the_step_down() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .holdMessages(message -> message.from() == 3)
+                .runFor(4 * ScriptedCluster.TIMEOUT)
+                .healNetwork()
+                .runUntilIdle();
 
-        assertThat(latency.extensionNanos()).isEqualTo(8 * Scene.E);
+        assertThat(cluster.isolate(1)
+                        .runFor(2 * ScriptedCluster.TIMEOUT + ScriptedCluster.HEARTBEAT)
+                        .role(1))
+                .isNotEqualTo("LEADER");
+    }
+
+    @Test
+    void check_quorum_extension_is_capped_at_eight_election_timeouts() {
+        QuorumLatency latency = new QuorumLatency(ScriptedCluster.TIMEOUT, 0, 0);
+        latency.recordRoundTrip(100 * ScriptedCluster.TIMEOUT, 0);
+
+        assertThat(latency.extensionNanos()).isEqualTo(8 * ScriptedCluster.TIMEOUT);
     }
 }

@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Given.append;
+import static io.fairlead.raft.core.Fixtures.appendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntries;
@@ -22,473 +22,506 @@ import org.junit.jupiter.api.Test;
 /** Tests sending snapshots to followers that need compacted entries (§7). */
 class SnapshotScenariosTest {
     @Test
-    void followerBehindTheLogsStartGetsASnapshot() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.sent(InstallSnapshot.class, 3)).hasSize(1);
-        assertThat(scene.log(3)).isEqualTo("..3");
-        assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
+    void follower_that_needs_compacted_entries_gets_a_snapshot() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class, 3)).hasSize(1);
+        assertThat(cluster.formatLog(3)).isEqualTo("..3");
+        assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
 
-        scene.propose(1).settle();
-        assertThat(scene.log(3)).isEqualTo("..3 1 |");
+        cluster.propose(1).runUntilIdle();
+        assertThat(cluster.formatLog(3)).isEqualTo("..3 1 |");
     }
 
     @Test
-    void nothingIsSentToAPeerThatTakesInASnapshot() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).settle();
-        scene.actor(1).compact(2);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT).forget();
-        scene.propose(1).propose(1).elapse(Scene.HEARTBEAT);
-        assertThat(scene.sent(AppendEntries.class, 3)).isEmpty();
-        assertThat(scene.sent(Heartbeat.class, 3)).isNotEmpty();
+    void peer_that_is_fetching_a_snapshot_gets_heartbeats_but_no_entries() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
+        cluster.member(1).compact(2);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT).clearSentMessages();
+        cluster.propose(1).propose(1).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.sentMessages(AppendEntries.class, 3)).isEmpty();
+        assertThat(cluster.sentMessages(Heartbeat.class, 3)).isNotEmpty();
     }
 
     @Test
-    void silentPeerGetsNoSnapshot() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).elapse(2 * Scene.E);
-        scene.actor(1).compact(2);
-        scene.forget().actor(1).input(core -> core.onUnreachable(3, scene.now()));
-        scene.elapse(Scene.E);
-        assertThat(scene.sent(InstallSnapshot.class)).isEmpty();
+    void unresponsive_peer_is_not_offered_a_snapshot() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).runFor(2 * ScriptedCluster.TIMEOUT);
+        cluster.member(1).compact(2);
+        cluster.clearSentMessages().member(1).runStep(core -> core.onUnreachable(3, cluster.now()));
+        cluster.runFor(ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class)).isEmpty();
     }
 
     @Test
-    void snapshotOfWhatIsThereCutsNothingOff() {
-        Scene scene = Scene.led(3).propose(1).propose(1).settle();
-        Scene other = Scene.of("1 term=1: 1 1 1\n2 term=1: 1 1 1 1 1");
-        scene.actor(1).compact(2);
-        InstallSnapshot offer = new InstallSnapshot(1, 2, 1, java.util.Objects.requireNonNull(scene.actor(1).snapshot));
-        other.actor(2).snapshotsHeld = true;
-        other.deliver(offer).settle();
-        assertThat(other.sent(AppendEntriesReply.class))
+    void snapshot_that_matches_the_log_only_advances_the_commit_index() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).propose(1).propose(1).runUntilIdle();
+        ScriptedCluster other = ScriptedCluster.of("1 term=1: 1 1 1\n2 term=1: 1 1 1 1 1");
+        cluster.member(1).compact(2);
+        InstallSnapshot offer =
+                new InstallSnapshot(1, 2, 1, java.util.Objects.requireNonNull(cluster.member(1).snapshot));
+        other.member(2).snapshotsPaused = true;
+        other.deliver(offer).runUntilIdle();
+        assertThat(other.sentMessages(AppendEntriesReply.class))
                 .singleElement()
                 .satisfies(reply -> assertThat(reply.index()).isEqualTo(3));
-        assertThat(other.log(2)).isEqualTo("1 1 1 | 1 1");
+        assertThat(other.formatLog(2)).isEqualTo("1 1 1 | 1 1");
         assertThat(other.core(2).leader()).isEqualTo(1);
-        assertThat(other.actor(2).fetching).isEmpty();
+        assertThat(other.member(2).fetching).isEmpty();
     }
 
     @Test
-    void failedSnapshotIsOfferedAgain() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).settle();
-        scene.actor(1).compact(2);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        long id = scene.actor(3).fetching.get(0).id();
-        scene.actor(3).input(core -> core.onSnapshotFailed(id, scene.now()));
-        scene.actor(3).snapshotsHeld = false;
-        scene.actor(3).fetching.clear();
-        scene.elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.sent(InstallSnapshot.class)).hasSize(2);
-        assertThat(scene.core(3).commitIndex()).isEqualTo(2);
+    void failed_snapshot_is_offered_again() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
+        cluster.member(1).compact(2);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        long id = cluster.member(3).fetching.get(0).id();
+        cluster.member(3).runStep(core -> core.onSnapshotFailed(id, cluster.now()));
+        cluster.member(3).snapshotsPaused = false;
+        cluster.member(3).fetching.clear();
+        cluster.runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class)).hasSize(2);
+        assertThat(cluster.core(3).commitIndex()).isEqualTo(2);
     }
 
     @Test
-    void snapshotThatMovesIsNotGivenUpHoweverLongItTakes() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).settle();
-        scene.actor(1).compact(2);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        long id = scene.actor(3).fetching.get(0).id();
+    void snapshot_transfer_times_out_only_without_progress() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
+        cluster.member(1).compact(2);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        long id = cluster.member(3).fetching.get(0).id();
         for (int i = 0; i < 10; i++) {
-            scene.elapse(5 * Scene.E);
-            scene.deliver(new InstallSnapshotReply(3, 1, 1, id, InstallSnapshotReply.Status.FETCHING, i));
+            cluster.runFor(5 * ScriptedCluster.TIMEOUT);
+            cluster.deliver(new InstallSnapshotReply(3, 1, 1, id, InstallSnapshotReply.Status.FETCHING, i));
         }
-        assertThat(scene.sent(InstallSnapshot.class)).hasSize(1);
+        assertThat(cluster.sentMessages(InstallSnapshot.class)).hasSize(1);
 
-        scene.elapse(12 * Scene.E);
-        assertThat(scene.sent(InstallSnapshot.class))
+        cluster.runFor(12 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class))
                 .as("offered again after a stall")
                 .hasSizeGreaterThan(1);
     }
 
     /** Without the later entries, the follower would need another snapshot as soon as it has installed this one. */
     @Test
-    void logBehindASnapshotUnderWayIsKept() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        scene.propose(1).propose(1).settle();
-        assertThat(scene.core(1).compactableUpTo(5, scene.now())).isEqualTo(3);
+    void entries_after_an_in_flight_snapshot_are_not_compacted() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        cluster.propose(1).propose(1).runUntilIdle();
+        assertThat(cluster.core(1).compactableUpTo(5, cluster.now())).isEqualTo(3);
     }
 
     @Test
-    void anyAnswerThatReconnectsEndsTheSnapshot() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(2);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
+    void acknowledgment_that_reaches_the_leaders_log_start_ends_the_snapshot_transfer() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(2);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
 
-        scene.acknowledge(3, 1, 1);
-        assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
-        assertThat(scene.sent(InstallSnapshot.class)).hasSize(1);
-        scene.acknowledge(3, 1, 2);
-        assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
+        cluster.acknowledge(3, 1, 1);
+        assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class)).hasSize(1);
+        cluster.acknowledge(3, 1, 2);
+        assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
     }
 
     /** An offer to an unreachable follower would have to time out first, which would delay its recovery. */
     @Test
-    void whoWasAwayIsOfferedASnapshotWhenItIsBack() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).settle();
-        scene.actor(1).compact(2);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.sent(InstallSnapshot.class)).hasSize(1);
+    void unreachable_follower_is_offered_a_snapshot_when_it_returns() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
+        cluster.member(1).compact(2);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class)).hasSize(1);
 
-        scene.crash(3).forget().elapse(12 * Scene.E);
-        assertThat(scene.sent(InstallSnapshot.class)).isEmpty();
+        cluster.crash(3).clearSentMessages().runFor(12 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sentMessages(InstallSnapshot.class)).isEmpty();
 
-        scene.actor(3).snapshotsHeld = false;
-        scene.restart(3).elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.core(3).commitIndex()).isEqualTo(2);
+        cluster.member(3).snapshotsPaused = false;
+        cluster.restart(3).runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(3).commitIndex()).isEqualTo(2);
     }
 
     @Test
-    void lateWordOfASnapshotChangesNothing() {
-        Scene scene = Scene.led(3);
+    void stale_snapshot_failure_response_is_ignored() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         for (long from : new long[] {3, 9}) {
-            scene.deliver(new InstallSnapshotReply(from, 1, 1, 77, InstallSnapshotReply.Status.FAILED, 0));
+            cluster.deliver(new InstallSnapshotReply(from, 1, 1, 77, InstallSnapshotReply.Status.FAILED, 0));
         }
-        assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
+        assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
     }
 
     /** Snapshots are fetched over separate connections. */
     @Test
-    void brokenConnectionDoesNotEndASnapshot() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        scene.actor(1).input(core -> core.onUnreachable(3, scene.now()));
-        assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
+    void broken_connection_does_not_abort_a_snapshot_transfer() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        cluster.member(1).runStep(core -> core.onUnreachable(3, cluster.now()));
+        assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
     }
 
     @Test
-    void snapshotBringsItsConfiguration() {
-        Scene scene = Scene.led(3).isolate(3);
-        scene.change(1, 1, Figure.members("1 2 learners 3")).settle();
-        scene.actor(1).compact(2);
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.role(3)).isEqualTo("LEARNER");
-        assertThat(scene.core(3).configuration()).isEqualTo(scene.core(1).configuration());
-        assertThat(scene.core(3).configurationId()).isEqualTo(scene.core(1).configurationId());
-        assertThat(scene.actor(3).configurations).last().isEqualTo("[1, 2] learners [3] committed");
+    void installed_snapshot_replaces_the_configuration() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
+        cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("1 2 learners 3"))
+                .runUntilIdle();
+        cluster.member(1).compact(2);
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.role(3)).isEqualTo("LEARNER");
+        assertThat(cluster.core(3).configuration()).isEqualTo(cluster.core(1).configuration());
+        assertThat(cluster.core(3).configurationId()).isEqualTo(cluster.core(1).configurationId());
+        assertThat(cluster.member(3).configurations).last().isEqualTo("[1, 2] learners [3] committed");
 
-        scene.isolate(3).forget().elapse(5 * Scene.E);
-        assertThat(scene.sent(RequestPreVote.class))
+        cluster.isolate(3).clearSentMessages().runFor(5 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.sentMessages(RequestPreVote.class))
                 .as("a learner does not campaign")
                 .isEmpty();
     }
 
     /** The fetch from the crashed leader must not block a later election that only member 3 can win. */
     @Test
-    void whoHasCaughtUpByEntriesWaitsForNoSnapshot() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.actor(3).fetching).hasSize(1);
+    void snapshot_fetch_is_canceled_when_the_follower_catches_up_from_the_log() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(3).fetching).hasSize(1);
 
-        scene.crash(1).elapse(5 * Scene.E).propose(2).settle().elapse(Scene.HEARTBEAT);
-        assertThat(scene.actor(3).fetching).isEmpty();
+        cluster.crash(1)
+                .runFor(5 * ScriptedCluster.TIMEOUT)
+                .propose(2)
+                .runUntilIdle()
+                .runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.member(3).fetching).isEmpty();
 
-        scene.crash(2);
-        scene.actor(1).start();
-        assertThat(scene.elapse(10 * Scene.E).leader()).isEqualTo(3);
+        cluster.crash(2);
+        cluster.member(1).start();
+        assertThat(cluster.runFor(10 * ScriptedCluster.TIMEOUT).leader()).isEqualTo(3);
     }
 
     @Test
-    void aSnapshotIsFetchedFromWhoOffersItNow() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        SnapshotMeta same = Objects.requireNonNull(scene.actor(1).snapshot);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        scene.actor(3).fetching.clear(); // Drop the fetch from member 1, which is about to crash.
+    void snapshot_is_fetched_from_the_leader_that_offered_it_last() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        SnapshotMeta same = Objects.requireNonNull(cluster.member(1).snapshot);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        cluster.member(3).fetching.clear(); // Drop the fetch from member 1, which is about to crash.
 
-        scene.crash(1);
-        scene.deliver(new InstallSnapshot(2, 3, 2, same));
-        assertThat(scene.actor(3).fetching).containsExactly(same);
+        cluster.crash(1);
+        cluster.deliver(new InstallSnapshot(2, 3, 2, same));
+        assertThat(cluster.member(3).fetching).containsExactly(same);
 
-        scene.actor(3).fetching.clear();
-        scene.forget().deliver(new InstallSnapshot(2, 3, 2, same));
-        assertThat(scene.actor(3).fetching).as("offered twice").isEmpty();
-        assertThat(scene.settle().sent(InstallSnapshotReply.class, 2))
+        cluster.member(3).fetching.clear();
+        cluster.clearSentMessages().deliver(new InstallSnapshot(2, 3, 2, same));
+        assertThat(cluster.member(3).fetching).as("offered twice").isEmpty();
+        assertThat(cluster.runUntilIdle().sentMessages(InstallSnapshotReply.class, 2))
                 .singleElement()
                 .satisfies(reply -> assertThat(reply.status()).isEqualTo(InstallSnapshotReply.Status.FETCHING));
 
-        SnapshotMeta newer = snapshotAt(scene, 9);
-        scene.deliver(new InstallSnapshot(2, 3, 2, newer));
-        assertThat(scene.actor(3).fetching)
+        SnapshotMeta newer = snapshotAt(cluster, 9);
+        cluster.deliver(new InstallSnapshot(2, 3, 2, newer));
+        assertThat(cluster.member(3).fetching)
                 .as("a newer snapshot replaces the fetch")
                 .containsExactly(newer);
     }
 
     /** Before the log is reset on disk, a lost snapshot would go undetected, because the old log looks intact. */
     @Test
-    void aSnapshotIsAcknowledgedWhenTheLogOnDiskBeginsBehindIt() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(3).diskHeld = true;
-        scene.heal().forget().elapse(2 * Scene.HEARTBEAT);
-        assertThat(scene.core(3).commitIndex()).isEqualTo(3);
-        assertThat(scene.actor(1).progressOf(3).matchIndex()).isLessThan(3);
+    void snapshot_is_acknowledged_only_after_the_log_reset_is_durable() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(3).diskPaused = true;
+        cluster.healNetwork().clearSentMessages().runFor(2 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(3).commitIndex()).isEqualTo(3);
+        assertThat(cluster.member(1).progressOf(3).matchIndex()).isLessThan(3);
 
-        scene.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(scene, 3))).settle();
-        assertThat(scene.actor(1).progressOf(3).matchIndex())
+        cluster.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(cluster, 3))).runUntilIdle();
+        assertThat(cluster.member(1).progressOf(3).matchIndex())
                 .as("a repeated offer is not acknowledged early")
                 .isLessThan(3);
 
-        scene.actor(3).diskHeld = false;
-        scene.settle();
-        assertThat(scene.actor(1).progressOf(3).matchIndex()).isEqualTo(3);
+        cluster.member(3).diskPaused = false;
+        cluster.runUntilIdle();
+        assertThat(cluster.member(1).progressOf(3).matchIndex()).isEqualTo(3);
     }
 
     @Test
-    void whoLosesASnapshotThatItNeverAcknowledgedIsGivenAnother() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(3).diskHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT).crash(3);
+    void follower_that_loses_an_unacknowledged_snapshot_gets_another() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(3).diskPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT).crash(3);
 
-        scene.actor(3).diskHeld = false;
-        scene.restart(3);
-        assertThat(scene.log(3)).isEqualTo("1");
-        scene.elapse(12 * Scene.E);
-        assertThat(scene.log(3)).isEqualTo("..3");
+        cluster.member(3).diskPaused = false;
+        cluster.restart(3);
+        assertThat(cluster.formatLog(3)).isEqualTo("1");
+        cluster.runFor(12 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.formatLog(3)).isEqualTo("..3");
     }
 
     @Test
-    void snapshotThatWasAskedForIsOfferedAtOnce() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(1).snapshot = null; // Simulates an unusable snapshot, so that a new one must be taken.
-        scene.restart(1).heal().elect(1);
+    void requested_snapshot_is_offered_as_soon_as_it_is_taken() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(1).snapshot = null; // Simulates an unusable snapshot, so that a new one must be taken.
+        cluster.restart(1).healNetwork().elect(1);
 
-        assertThat(scene.sent(InstallSnapshot.class, 3)).hasSize(1);
-        assertThat(scene.core(3).commitIndex()).isEqualTo(scene.core(1).lastIndex());
+        assertThat(cluster.sentMessages(InstallSnapshot.class, 3)).hasSize(1);
+        assertThat(cluster.core(3).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
     }
 
-    private static SnapshotMeta snapshotAt(Scene scene, long index) {
+    private static SnapshotMeta snapshotAt(ScriptedCluster cluster, long index) {
         return new SnapshotMeta(
-                100 + index, new EntryId(1, index), scene.core(1).configuration(), 0, 0, 0);
+                100 + index, new EntryId(1, index), cluster.core(1).configuration(), 0, 0, 0);
     }
 
     @Test
-    void endOfAnOlderFetchSaysNothingAboutTheNewest() {
-        Scene scene = Scene.led(3).isolate(3);
-        SnapshotMeta older = snapshotAt(scene, 5);
-        SnapshotMeta newer = snapshotAt(scene, 9);
-        scene.actor(3).snapshotsHeld = true;
-        scene.deliver(new InstallSnapshot(1, 3, 1, older)).deliver(new InstallSnapshot(1, 3, 1, newer));
-        scene.forget().actor(3).input(core -> core.onSnapshotReceived(older, scene.now()));
-        scene.actor(3).input(core -> core.onSnapshotFailed(older.id(), scene.now()));
-        assertThat(scene.actor(3).installs).isEmpty();
-        assertThat(scene.sent).isEmpty();
+    void result_of_a_superseded_snapshot_fetch_is_ignored() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
+        SnapshotMeta older = snapshotAt(cluster, 5);
+        SnapshotMeta newer = snapshotAt(cluster, 9);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.deliver(new InstallSnapshot(1, 3, 1, older)).deliver(new InstallSnapshot(1, 3, 1, newer));
+        cluster.clearSentMessages().member(3).runStep(core -> core.onSnapshotReceived(older, cluster.now()));
+        cluster.member(3).runStep(core -> core.onSnapshotFailed(older.id(), cluster.now()));
+        assertThat(cluster.member(3).installs).isEmpty();
+        assertThat(cluster.sent).isEmpty();
 
-        scene.actor(3).input(core -> core.onSnapshotReceived(newer, scene.now()));
-        scene.actor(3).input(core -> core.onSnapshotReceived(newer, scene.now()));
-        scene.actor(3).input(core -> core.onSnapshotFailed(newer.id(), scene.now()));
-        assertThat(scene.actor(3).installs).containsExactly(newer);
-        assertThat(scene.core(3).incoming.isUnderWay()).isTrue();
-        assertThat(scene.sent).isEmpty();
+        cluster.member(3).runStep(core -> core.onSnapshotReceived(newer, cluster.now()));
+        cluster.member(3).runStep(core -> core.onSnapshotReceived(newer, cluster.now()));
+        cluster.member(3).runStep(core -> core.onSnapshotFailed(newer.id(), cluster.now()));
+        assertThat(cluster.member(3).installs).containsExactly(newer);
+        assertThat(cluster.core(3).snapshotHandler.isInProgress()).isTrue();
+        assertThat(cluster.sent).isEmpty();
     }
 
     @Test
-    void aFailureWithoutALeaderIsToldToNobody() {
-        Scene scene = Scene.led(3).isolate(3);
-        SnapshotMeta snapshot = snapshotAt(scene, 5);
-        scene.actor(3).snapshotsHeld = true;
-        scene.deliver(new InstallSnapshot(1, 3, 1, snapshot));
-        scene.timeout(3);
-        assertThat(scene.core(3).leader()).isZero();
-        scene.forget().actor(3).input(core -> core.onSnapshotFailed(snapshot.id(), scene.now()));
-        assertThat(scene.sent).isEmpty();
-        assertThat(scene.core(3).incoming.isUnderWay()).isFalse();
+    void failed_snapshot_fetch_sends_no_response_without_a_leader() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
+        SnapshotMeta snapshot = snapshotAt(cluster, 5);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.deliver(new InstallSnapshot(1, 3, 1, snapshot));
+        cluster.expireTimer(3);
+        assertThat(cluster.core(3).leader()).isZero();
+        cluster.clearSentMessages().member(3).runStep(core -> core.onSnapshotFailed(snapshot.id(), cluster.now()));
+        assertThat(cluster.sent).isEmpty();
+        assertThat(cluster.core(3).snapshotHandler.isInProgress()).isFalse();
     }
 
     @Test
-    void snapshotBehindTheLogsStartIsAnswered() {
-        Scene scene = Scene.led(3).propose(1).propose(1).settle();
-        scene.actor(2).compact(3);
-        scene.forget().deliver(new InstallSnapshot(1, 2, 1, snapshotAt(scene, 1)));
-        assertThat(scene.sent(AppendEntriesReply.class))
+    void outdated_snapshot_offer_is_acknowledged_with_the_commit_index() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(2).compact(3);
+        cluster.clearSentMessages().deliver(new InstallSnapshot(1, 2, 1, snapshotAt(cluster, 1)));
+        assertThat(cluster.sentMessages(AppendEntriesReply.class))
                 .singleElement()
                 .satisfies(reply -> assertThat(reply.index()).isEqualTo(3));
     }
 
     @Test
-    void whatIsCommittedMeanwhileWaitsForTheNewState() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(3).snapshotsHeld = true;
-        scene.heal().elapse(2 * Scene.HEARTBEAT);
-        SnapshotMeta meta = scene.actor(3).fetching.remove(0);
-        int before = scene.actor(3).applied.size();
-        scene.actor(3).input(core -> core.onSnapshotReceived(meta, scene.now()));
+    void entries_committed_during_snapshot_installation_are_not_applied_to_the_old_state() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(3).snapshotsPaused = true;
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
+        SnapshotMeta meta = cluster.member(3).fetching.remove(0);
+        int before = cluster.member(3).applied.size();
+        cluster.member(3).runStep(core -> core.onSnapshotReceived(meta, cluster.now()));
 
-        scene.deliver(new AppendEntries(
+        cluster.deliver(new AppendEntries(
                         1,
                         3,
                         1,
                         new EntryId(1, 1),
                         3,
                         0,
-                        scene.now(),
-                        append(1, new EntryId(1, 1), 3, 1, 1).entries()))
-                .settle();
-        assertThat(scene.core(3).commitIndex()).isEqualTo(3);
-        assertThat(scene.actor(3).applied).hasSize(before);
-        assertThat(scene.core(3).incoming.isUnderWay())
+                        cluster.now(),
+                        appendRequest(1, new EntryId(1, 1), 3, 1, 1).entries()))
+                .runUntilIdle();
+        assertThat(cluster.core(3).commitIndex()).isEqualTo(3);
+        assertThat(cluster.member(3).applied).hasSize(before);
+        assertThat(cluster.core(3).snapshotHandler.isInProgress())
                 .as("the installation is still in progress")
                 .isTrue();
-        scene.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(scene, 9)));
-        assertThat(scene.actor(3).fetching)
+        cluster.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(cluster, 9)));
+        assertThat(cluster.member(3).fetching)
                 .as("no fetch starts during an installation")
                 .isEmpty();
 
-        scene.actor(3).input(core -> core.onSnapshotInstalled(meta, scene.now()));
-        assertThat(scene.actor(3).applied)
+        cluster.member(3).runStep(core -> core.onSnapshotInstalled(meta, cluster.now()));
+        assertThat(cluster.member(3).applied)
                 .as("the snapshot includes these entries")
                 .hasSize(before);
-        assertThat(scene.core(3).appliedIndex()).isEqualTo(3);
+        assertThat(cluster.core(3).appliedIndex()).isEqualTo(3);
     }
 
     @Test
-    void nothingIsAppliedWhileAStateIsReplaced() {
-        Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.heal().elapse(2 * Scene.HEARTBEAT).propose(1).settle();
-        assertThat(scene.actor(3).applied.stream().map(Entry::index)).containsExactly(1L, 4L);
+    void entries_included_in_an_installed_snapshot_are_not_applied() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT).propose(1).runUntilIdle();
+        assertThat(cluster.member(3).applied.stream().map(Entry::index)).containsExactly(1L, 4L);
     }
 
     @Test
-    void compaction_waits_for_a_follower_that_is_near_and_not_for_one_that_is_a_million_behind() {
+    void compaction_waits_for_a_follower_unless_it_lags_by_over_a_million_entries() {
         long first = 2 * RaftServer.MAX_RETAINED_FOR_PEER;
-        Scene scene = Scene.of("1 term=1:\n2 term=1:\n3 term=1:");
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=1:\n2 term=1:\n3 term=1:");
         for (long id = 1; id <= 3; id++) {
-            scene.actor(id).beforeFirst = new EntryId(1, first);
-            scene.restart(id);
+            cluster.member(id).beforeFirst = new EntryId(1, first);
+            cluster.restart(id);
         }
-        scene.drop(m -> m instanceof AppendEntries && m.to() == 3)
+        cluster.dropMessages(m -> m instanceof AppendEntries && m.to() == 3)
                 .elect(1)
                 .propose(1)
-                .settle();
-        assertThat(scene.core(1).compactableUpTo(first + 2, scene.now()))
+                .runUntilIdle();
+        assertThat(cluster.core(1).compactableUpTo(first + 2, cluster.now()))
                 .as("3 has acknowledged nothing")
                 .isEqualTo(first + 2);
 
-        scene.acknowledge(3, 1, first + 1);
-        assertThat(scene.core(1).compactableUpTo(first + 2, scene.now())).isEqualTo(first + 1);
+        cluster.acknowledge(3, 1, first + 1);
+        assertThat(cluster.core(1).compactableUpTo(first + 2, cluster.now())).isEqualTo(first + 1);
     }
 
     /** The earlier snapshot may have been replaced because it was corrupt. */
     @Test
-    void of_two_snapshots_of_the_same_state_the_later_one_is_offered() {
-        Scene scene = Scene.led(3).crash(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(3);
-        scene.actor(1).compact(3);
+    void newer_of_two_snapshots_with_the_same_index_is_offered() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).crash(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(3);
+        cluster.member(1).compact(3);
 
-        scene.restart(3).elapse(Scene.E);
+        cluster.restart(3).runFor(ScriptedCluster.TIMEOUT);
 
-        assertThat(scene.actor(3).installs).containsExactly(scene.actor(1).snapshot);
+        assertThat(cluster.member(3).installs).containsExactly(cluster.member(1).snapshot);
     }
 
     /** Returns a cluster in which member 1 has one entry, and is installing a snapshot from member 2. */
-    private static Scene installing(SnapshotMeta snapshot) {
-        Scene scene = Scene.of("1: 1 |\n2: 1 |\n3: 1 |").isolate(1);
-        scene.actor(1).snapshotsHeld = true;
-        scene.deliver(new InstallSnapshot(2, 1, 1, snapshot));
-        scene.actor(1).input(core -> core.onSnapshotReceived(snapshot, scene.now()));
-        return scene.forget();
+    private static ScriptedCluster clusterInstallingSnapshot(SnapshotMeta snapshot) {
+        ScriptedCluster cluster = ScriptedCluster.of("1: 1 |\n2: 1 |\n3: 1 |").isolate(1);
+        cluster.member(1).snapshotsPaused = true;
+        cluster.deliver(new InstallSnapshot(2, 1, 1, snapshot));
+        cluster.member(1).runStep(core -> core.onSnapshotReceived(snapshot, cluster.now()));
+        return cluster.clearSentMessages();
     }
 
-    private static SnapshotMeta upToThree() {
-        return new SnapshotMeta(9, new EntryId(1, 3), Figure.members("1 2 3"), 0, 0, 0);
+    private static SnapshotMeta snapshotAtIndexThree() {
+        return new SnapshotMeta(9, new EntryId(1, 3), ClusterDiagram.parseMembers("1 2 3"), 0, 0, 0);
     }
 
-    private static void installed(Scene scene) {
-        scene.actor(1).input(core -> core.onSnapshotInstalled(upToThree(), scene.now()));
+    private static void finishInstallation(ScriptedCluster cluster) {
+        cluster.member(1).runStep(core -> core.onSnapshotInstalled(snapshotAtIndexThree(), cluster.now()));
     }
 
     @Test
-    void the_next_leader_hears_that_the_snapshot_which_it_offers_is_being_installed() {
-        Scene scene = installing(upToThree())
-                .deliver(new InstallSnapshot(3, 1, 2, upToThree()))
-                .settle();
+    void new_leader_is_notified_that_its_offered_snapshot_is_already_being_installed() {
+        ScriptedCluster cluster = clusterInstallingSnapshot(snapshotAtIndexThree())
+                .deliver(new InstallSnapshot(3, 1, 2, snapshotAtIndexThree()))
+                .runUntilIdle();
 
-        assertThat(scene.sent(InstallSnapshotReply.class, 3))
+        assertThat(cluster.sentMessages(InstallSnapshotReply.class, 3))
                 .extracting(InstallSnapshotReply::status)
                 .containsExactly(InstallSnapshotReply.Status.FETCHING);
     }
 
     @Test
-    void entries_that_come_meanwhile_do_not_end_an_installation_and_are_committed_by_it() {
-        Scene scene = installing(upToThree());
+    void entries_received_during_snapshot_installation_are_committed_when_it_finishes() {
+        ScriptedCluster cluster = clusterInstallingSnapshot(snapshotAtIndexThree());
         Entry change = Entry.proposal(
                 EntryKind.CONFIGURATION,
                 0,
                 0,
-                ByteBuffer.wrap(Figure.members("1 2").encode()));
-        scene.deliver(Given.append(1, new EntryId(1, 1), 1, 1));
-        scene.deliver(new AppendEntries(2, 1, 1, new EntryId(1, 2), 1, 0, 2, List.of(change.stamp(1, 3))));
-        scene.deliver(new TimeoutNow(2, 1, 1)).settle();
-        assertThat(scene.role(1)).as("no campaign during an installation").isEqualTo("FOLLOWER");
+                ByteBuffer.wrap(ClusterDiagram.parseMembers("1 2").encode()));
+        cluster.deliver(Fixtures.appendRequest(1, new EntryId(1, 1), 1, 1));
+        cluster.deliver(new AppendEntries(2, 1, 1, new EntryId(1, 2), 1, 0, 2, List.of(change.stamp(1, 3))));
+        cluster.deliver(new TimeoutNow(2, 1, 1)).runUntilIdle();
+        assertThat(cluster.role(1)).as("no campaign during an installation").isEqualTo("FOLLOWER");
 
-        installed(scene);
+        finishInstallation(cluster);
 
-        assertThat(scene.actor(1).configurations).endsWith("[1, 2] committed");
+        assertThat(cluster.member(1).configurations).endsWith("[1, 2] committed");
     }
 
     @Test
-    void a_log_that_begins_anew_is_synced_though_there_is_no_leader_to_tell() {
-        Scene scene = installing(upToThree()).deliver(Given.vote(3, 1, 2, 0, 0));
-        scene.pass(2 * Scene.E).deliver(Given.vote(3, 1, 2, 0, 0)).settle().forget();
-        assertThat(scene.core(1).leader()).isZero();
+    void log_reset_after_a_snapshot_is_synced_even_without_a_leader() {
+        ScriptedCluster cluster =
+                clusterInstallingSnapshot(snapshotAtIndexThree()).deliver(Fixtures.voteRequest(3, 1, 2, 0, 0));
+        cluster.advanceClock(2 * ScriptedCluster.TIMEOUT)
+                .deliver(Fixtures.voteRequest(3, 1, 2, 0, 0))
+                .runUntilIdle()
+                .clearSentMessages();
+        assertThat(cluster.core(1).leader()).isZero();
 
-        installed(scene);
+        finishInstallation(cluster);
 
-        assertThat(scene.actor(1).writing).singleElement().matches(batch -> batch.reset() != null && batch.mustSync());
-        assertThat(scene.settle().sent).isEmpty();
-        assertThat(scene.core(1).configurationId())
+        assertThat(cluster.member(1).pendingWrites)
+                .singleElement()
+                .matches(batch -> batch.reset() != null && batch.mustSync());
+        assertThat(cluster.runUntilIdle().sent).isEmpty();
+        assertThat(cluster.core(1).configurationId())
                 .as("the initial configuration has no entry")
                 .isEqualTo(EntryId.ZERO);
     }
 
     /** The disk read could have been started when this member was the leader of an earlier term. */
     @Test
-    void a_reading_that_nobody_waits_for_does_not_hold_up_a_follower() {
-        Scene scene = Scene.led(3);
-        scene.actor(1).input(core -> core.onEntriesRead(2, 1, List.of(), scene.now()));
+    void stale_disk_read_result_does_not_pause_replication() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.member(1).runStep(core -> core.onEntriesRead(2, 1, List.of(), cluster.now()));
 
-        assertThat(scene.propose(1).settle().log(2)).isEqualTo("1 1 |");
+        assertThat(cluster.propose(1).runUntilIdle().formatLog(2)).isEqualTo("1 1 |");
     }
 
     @Test
-    void entries_that_do_not_reach_a_snapshot_do_not_end_its_fetching() {
-        Scene scene = Scene.of("1: 1 |\n2: 1 |\n3: 1 |").isolate(1).deliver(new InstallSnapshot(2, 1, 1, upToThree()));
+    void snapshot_fetch_continues_if_appended_entries_end_before_the_snapshot() {
+        ScriptedCluster cluster = ScriptedCluster.of("1: 1 |\n2: 1 |\n3: 1 |")
+                .isolate(1)
+                .deliver(new InstallSnapshot(2, 1, 1, snapshotAtIndexThree()));
 
-        scene.deliver(Given.append(1, new EntryId(1, 1), 1, 1));
+        cluster.deliver(Fixtures.appendRequest(1, new EntryId(1, 1), 1, 1));
 
-        assertThat(scene.actor(1).fetching).containsExactly(upToThree());
+        assertThat(cluster.member(1).fetching).containsExactly(snapshotAtIndexThree());
     }
 
     @Test
-    void a_late_answer_of_a_silent_follower_gets_it_no_snapshot_and_the_leader_goes_on() {
-        Scene scene = Scene.of("1:\n2:\n3:", Given.limits(4096, 1, 1 << 20, 1 << 20))
+    void delayed_response_from_an_unreachable_follower_triggers_no_snapshot() {
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", Fixtures.withLimits(4096, 1, 1 << 20, 1 << 20))
                 .elect(1)
-                .elapse(Scene.HEARTBEAT);
-        long sent = scene.now();
-        scene.isolate(3).propose(1).settle().propose(1).propose(1).elapse(2 * Scene.E);
-        scene.actor(1).compact(4);
+                .runFor(ScriptedCluster.HEARTBEAT);
+        long sent = cluster.now();
+        cluster.isolate(3).propose(1).runUntilIdle().propose(1).propose(1).runFor(2 * ScriptedCluster.TIMEOUT);
+        cluster.member(1).compact(4);
 
-        scene.deliver(new AppendEntriesReply(3, 1, 1, true, 2, EntryId.ZERO, 0, sent, 0));
+        cluster.deliver(new AppendEntriesReply(3, 1, 1, true, 2, EntryId.ZERO, 0, sent, 0));
 
-        assertThat(scene.sent(InstallSnapshot.class)).isEmpty();
-        assertThat(scene.propose(1).settle().log(1)).isEqualTo("..4 1 |");
+        assertThat(cluster.sentMessages(InstallSnapshot.class)).isEmpty();
+        assertThat(cluster.propose(1).runUntilIdle().formatLog(1)).isEqualTo("..4 1 |");
     }
 }

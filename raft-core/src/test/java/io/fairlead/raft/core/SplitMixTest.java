@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that the random sequence is stable, so that a failing seed can be reproduced on any machine. */
 class SplitMixTest {
     @Test
-    void a_seed_gives_the_numbers_that_splitmix64_is_defined_by() {
+    void generator_matches_the_splitmix64_reference_values() {
         SplitMix random = new SplitMix(1_234_567);
         assertThat(LongStream.generate(random::next).limit(4).mapToObj(Long::toUnsignedString))
                 .containsExactly(
@@ -16,7 +16,7 @@ class SplitMixTest {
     }
 
     @Test
-    void its_state_is_all_that_the_next_numbers_depend_on() {
+    void generator_restored_from_its_state_continues_the_same_sequence() {
         SplitMix random = new SplitMix(5);
         random.next();
         SplitMix same = new SplitMix(random.state());
@@ -24,9 +24,9 @@ class SplitMixTest {
     }
 
     @Test
-    void every_number_below_a_bound_is_drawn_and_no_other() {
+    void bounded_random_values_cover_exactly_the_range() {
         SplitMix random = new SplitMix(9);
-        assertThat(LongStream.generate(() -> random.below(5))
+        assertThat(LongStream.generate(() -> random.nextBelow(5))
                         .limit(200)
                         .distinct()
                         .sorted())
@@ -34,7 +34,7 @@ class SplitMixTest {
     }
 
     @Test
-    void no_id_is_zero() {
+    void generated_id_is_never_zero() {
         long seedOfZero = -0x9E3779B97F4A7C15L;
         assertThat(new SplitMix(seedOfZero).next()).isZero();
         assertThat(new SplitMix(seedOfZero).nextId()).isNotZero();

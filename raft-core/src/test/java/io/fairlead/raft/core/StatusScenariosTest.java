@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Figure.members;
+import static io.fairlead.raft.core.ClusterDiagram.parseMembers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntriesReply;
@@ -18,45 +18,46 @@ import org.junit.jupiter.api.Test;
 class StatusScenariosTest {
     @Test
     void messages_for_others_and_from_itself_are_dropped() {
-        Scene scene = Scene.led(3);
-        scene.actor(2).input(core -> core.onMessage(new Heartbeat(1, 3, 9, 0, 0, 1), scene.now()));
-        scene.actor(2).input(core -> core.onMessage(new Heartbeat(2, 2, 9, 0, 0, 1), scene.now()));
-        assertThat(scene.core(2).term()).isEqualTo(1);
-        assertThat(scene.core(2).leader()).isEqualTo(1);
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        cluster.member(2).runStep(core -> core.onMessage(new Heartbeat(1, 3, 9, 0, 0, 1), cluster.now()));
+        cluster.member(2).runStep(core -> core.onMessage(new Heartbeat(2, 2, 9, 0, 0, 1), cluster.now()));
+        assertThat(cluster.core(2).term()).isEqualTo(1);
+        assertThat(cluster.core(2).leader()).isEqualTo(1);
     }
 
     @Test
-    void what_a_leader_is_told_means_nothing_to_others() {
-        Scene scene = Scene.led(3).forget();
-        scene.actor(2).input(core -> core.onEntriesRead(3, 1, List.of(), scene.now()));
-        scene.actor(2).input(core -> core.onUnreachable(3, scene.now()));
-        scene.actor(2).input(core -> core.onPause(9 * Scene.E, scene.now()));
-        scene.actor(1).input(core -> core.onUnreachable(77, scene.now()));
-        assertThat(scene.sent).isEmpty();
-        assertThat(scene.core(2).leader()).isEqualTo(1);
+    void follower_ignores_leader_only_inputs() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).clearSentMessages();
+        cluster.member(2).runStep(core -> core.onEntriesRead(3, 1, List.of(), cluster.now()));
+        cluster.member(2).runStep(core -> core.onUnreachable(3, cluster.now()));
+        cluster.member(2).runStep(core -> core.onProcessPause(9 * ScriptedCluster.TIMEOUT, cluster.now()));
+        cluster.member(1).runStep(core -> core.onUnreachable(77, cluster.now()));
+        assertThat(cluster.sent).isEmpty();
+        assertThat(cluster.core(2).leader()).isEqualTo(1);
     }
 
     @Test
-    void only_learners_are_called_learners_and_only_one_leads() {
-        Scene scene = Scene.of("1:\n2:\n3 learner:").elect(1).elapse(Scene.HEARTBEAT);
-        assertThat(scene.role(2)).isEqualTo("FOLLOWER");
-        assertThat(scene.role(3)).isEqualTo("LEARNER");
-        assertThat(scene.core(1).leads()).isTrue();
-        assertThat(scene.core(2).leads()).isFalse();
+    void members_report_their_roles_correctly() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1:\n2:\n3 learner:").elect(1).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.role(2)).isEqualTo("FOLLOWER");
+        assertThat(cluster.role(3)).isEqualTo("LEARNER");
+        assertThat(cluster.core(1).isLeader()).isTrue();
+        assertThat(cluster.core(2).isLeader()).isFalse();
     }
 
     @Test
-    void a_leader_tells_how_its_followers_are() {
-        Scene scene = Scene.led(3);
-        long answered = scene.actor(1).progressOf(3).contactNanos;
-        scene.isolate(3).pass(5 * Scene.MILLIS).propose(1).settle();
-        assertThat(scene.core(1).followers(scene.now()))
+    void leader_reports_the_status_of_its_followers() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        long answered = cluster.member(1).progressOf(3).contactNanos;
+        cluster.isolate(3).advanceClock(5 * ScriptedCluster.MILLIS).propose(1).runUntilIdle();
+        assertThat(cluster.core(1).followers(cluster.now()))
                 .containsExactly(
-                        new FollowerStatus(2, 2, 0, true), new FollowerStatus(3, 1, scene.now() - answered, true));
-        assertThat(scene.core(2).followers(scene.now())).isEmpty();
+                        new FollowerStatus(2, 2, 0, true), new FollowerStatus(3, 1, cluster.now() - answered, true));
+        assertThat(cluster.core(2).followers(cluster.now())).isEmpty();
 
-        scene.change(1, 1, members("1 2")).settle();
-        assertThat(scene.core(1).followers(scene.now()))
+        cluster.changeMembership(1, 1, parseMembers("1 2")).runUntilIdle();
+        assertThat(cluster.core(1).followers(cluster.now()))
                 .as("the removed member is not listed")
                 .extracting(FollowerStatus::member)
                 .containsExactly(2L);
@@ -64,105 +65,117 @@ class StatusScenariosTest {
 
     /** On a leader, the last contact is that with a quorum. On a follower, it is that with the leader. */
     @Test
-    void everybody_knows_when_the_group_was_whole_last() {
-        Scene scene = Scene.led(3);
-        long answered = scene.core(1).lastLeaderContactNanos();
-        assertThat(answered).isBetween(scene.now() - Scene.HEARTBEAT, scene.now());
+    void last_contact_time_stops_advancing_when_the_leader_is_isolated() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        long answered = cluster.core(1).lastLeaderContactNanos();
+        assertThat(answered).isBetween(cluster.now() - ScriptedCluster.HEARTBEAT, cluster.now());
 
-        scene.isolate(1).elapse(Scene.E / 2);
-        assertThat(scene.core(1).lastLeaderContactNanos()).isEqualTo(answered);
-        assertThat(scene.core(2).lastLeaderContactNanos()).isBetween(answered, scene.now() - Scene.E / 2);
+        cluster.isolate(1).runFor(ScriptedCluster.TIMEOUT / 2);
+        assertThat(cluster.core(1).lastLeaderContactNanos()).isEqualTo(answered);
+        assertThat(cluster.core(2).lastLeaderContactNanos())
+                .isBetween(answered, cluster.now() - ScriptedCluster.TIMEOUT / 2);
     }
 
     @Test
-    void terms_of_entries_are_told_and_whoever_does_not_lead_has_no_lease() {
-        Scene scene = Scene.of("1 lease: 1 2\n2: 1 2\n3: 1 2").elect(1).elapse(Scene.HEARTBEAT);
-        assertThat(scene.core(2).termAt(2)).isEqualTo(2);
-        assertThat(scene.core(2).termAt(3)).isEqualTo(3);
-        assertThat(scene.core(2).termAt(4)).isEqualTo(-1);
-        assertThat(scene.core(1).leaseRemainingNanos(scene.now())).isPositive();
-        assertThat(scene.core(2).leaseRemainingNanos(scene.now())).isZero();
+    void follower_reports_entry_terms_and_no_lease() {
+        ScriptedCluster cluster =
+                ScriptedCluster.of("1 lease: 1 2\n2: 1 2\n3: 1 2").elect(1).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(2).termAt(2)).isEqualTo(2);
+        assertThat(cluster.core(2).termAt(3)).isEqualTo(3);
+        assertThat(cluster.core(2).termAt(4)).isEqualTo(-1);
+        assertThat(cluster.core(1).leaseRemainingNanos(cluster.now())).isPositive();
+        assertThat(cluster.core(2).leaseRemainingNanos(cluster.now())).isZero();
     }
 
     @Test
-    void a_log_may_give_up_what_all_active_followers_have() {
-        Scene scene = Scene.led(3).isolate(3);
+    void leader_compacts_only_entries_that_all_responsive_followers_have() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
         for (int i = 0; i < 5; i++) {
-            scene.propose(1).settle();
+            cluster.propose(1).runUntilIdle();
         }
-        assertThat(scene.core(1).compactableUpTo(99, scene.now())).isEqualTo(1);
-        assertThat(scene.core(2).compactableUpTo(99, scene.now())).isEqualTo(6);
-        assertThat(scene.core(2).compactableUpTo(4, scene.now())).isEqualTo(4);
+        assertThat(cluster.core(1).compactableUpTo(99, cluster.now())).isEqualTo(1);
+        assertThat(cluster.core(2).compactableUpTo(99, cluster.now())).isEqualTo(6);
+        assertThat(cluster.core(2).compactableUpTo(4, cluster.now())).isEqualTo(4);
 
-        scene.elapse(Scene.E + Scene.HEARTBEAT);
-        assertThat(scene.core(1).compactableUpTo(99, scene.now())).isEqualTo(6);
-        assertThat(scene.core(1).compactableUpTo(4, scene.now())).isEqualTo(4);
+        cluster.runFor(ScriptedCluster.TIMEOUT + ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.core(1).compactableUpTo(99, cluster.now())).isEqualTo(6);
+        assertThat(cluster.core(1).compactableUpTo(4, cluster.now())).isEqualTo(4);
     }
 
     @Test
-    void a_follower_waits_for_its_disk_only_when_something_follows_from_it() {
-        Scene scene = Scene.led(3);
-        assertThat(scene.core(2).awaitsPersisted()).isFalse();
-        assertThat(scene.core(2).awaitsApplied()).isFalse();
-        assertThat(scene.core(1).awaitsPersisted()).isFalse();
-        assertThat(scene.core(1).awaitsApplied()).isFalse();
+    void sync_completion_is_urgent_only_if_it_can_cause_progress() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        assertThat(cluster.core(2).isWaitingForSync()).isFalse();
+        assertThat(cluster.core(2).isWaitingForApply()).isFalse();
+        assertThat(cluster.core(1).isWaitingForSync()).isFalse();
+        assertThat(cluster.core(1).isWaitingForApply()).isFalse();
 
-        scene.actor(1).diskHeld = true;
-        scene.drop(m -> m instanceof AppendEntriesReply && m.from() == 3).propose(1);
-        assertThat(scene.core(1).awaitsPersisted())
+        cluster.member(1).diskPaused = true;
+        cluster.dropMessages(m -> m instanceof AppendEntriesReply && m.from() == 3)
+                .propose(1);
+        assertThat(cluster.core(1).isWaitingForSync())
                 .as("no follower has the entry yet")
                 .isFalse();
-        scene.settle();
-        assertThat(scene.core(1).awaitsPersisted()).as("member 2 has the entry").isTrue();
+        cluster.runUntilIdle();
+        assertThat(cluster.core(1).isWaitingForSync())
+                .as("member 2 has the entry")
+                .isTrue();
     }
 
     @Test
-    void an_older_snapshot_does_not_take_the_place_of_a_newer_one() {
-        Scene scene = Scene.led(3).propose(1).propose(1).settle();
-        scene.actor(1).compact(1);
-        SnapshotMeta first = scene.core(1).newestSnapshot();
-        scene.propose(1).settle().actor(1).compact(2);
-        SnapshotMeta newest = scene.core(1).newestSnapshot();
+    void older_snapshot_does_not_take_the_place_of_a_newer_one() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).propose(1).propose(1).runUntilIdle();
+        cluster.member(1).compact(1);
+        SnapshotMeta first = cluster.core(1).newestSnapshot();
+        cluster.propose(1).runUntilIdle().member(1).compact(2);
+        SnapshotMeta newest = cluster.core(1).newestSnapshot();
         assertThat(newest).isNotNull().isNotSameAs(first);
-        scene.actor(1)
-                .input(core -> core.onSnapshotAvailable(
-                        new SnapshotMeta(5, new EntryId(1, 1), core.configuration(), 1, 0, 0), scene.now()));
-        assertThat(scene.core(1).newestSnapshot()).isNotNull().isSameAs(newest);
+        cluster.member(1)
+                .runStep(core -> core.onSnapshotAvailable(
+                        new SnapshotMeta(5, new EntryId(1, 1), core.configuration(), 1, 0, 0), cluster.now()));
+        assertThat(cluster.core(1).newestSnapshot()).isNotNull().isSameAs(newest);
     }
 
     @Test
-    void who_is_not_known_has_said_nothing() {
-        Scene scene = Scene.led(3);
-        Leadership leadership = Objects.requireNonNull(scene.core(1).leadership());
-        assertThat(leadership.hasContact(2, scene.now())).isTrue();
-        assertThat(leadership.hasContact(9, scene.now())).isFalse();
-        assertThat(leadership.isWhole(9)).isFalse();
-        assertThat(Leadership.stamp(0)).as("0 means that no response is wanted").isNotZero();
+    void unknown_peer_is_neither_in_contact_nor_considered_intact() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
+        Leadership leadership = Objects.requireNonNull(cluster.core(1).leadership());
+        assertThat(leadership.hasRecentContact(2, cluster.now())).isTrue();
+        assertThat(leadership.hasRecentContact(9, cluster.now())).isFalse();
+        assertThat(leadership.hasIntactData(9)).isFalse();
+        assertThat(Leadership.nonZeroTimestamp(0))
+                .as("0 means that no response is wanted")
+                .isNotZero();
     }
 
     @Test
-    void proposals_that_never_left_may_be_made_again() {
-        Scene scene = Scene.led(3).forget().propose(2);
-        ForwardProposals unsent = scene.sent(ForwardProposals.class).get(0);
-        scene.actor(2).input(core -> core.onNotSent(unsent));
-        assertThat(scene.actor(2).refusedProposals).containsEntry(scene.lastSequence(), Refusal.NOT_LEADER);
+    void unsent_forwarded_proposals_are_rejected_as_retryable() {
+        ScriptedCluster cluster =
+                ScriptedCluster.withLeader(3).clearSentMessages().propose(2);
+        ForwardProposals unsent = cluster.sentMessages(ForwardProposals.class).get(0);
+        cluster.member(2).runStep(core -> core.onNotSent(unsent));
+        assertThat(cluster.member(2).rejectedProposals).containsEntry(cluster.lastSequence(), Refusal.NOT_LEADER);
     }
 
     @Test
     void members_in_the_same_state_have_the_same_digest() {
-        Scene one = Scene.led(3);
-        Scene other = Scene.led(3);
+        ScriptedCluster one = ScriptedCluster.withLeader(3);
+        ScriptedCluster other = ScriptedCluster.withLeader(3);
         assertThat(one.core(2).stateDigest()).isEqualTo(other.core(2).stateDigest());
-        other.propose(1).settle();
+        other.propose(1).runUntilIdle();
         assertThat(one.core(2).stateDigest()).isNotEqualTo(other.core(2).stateDigest());
     }
 
     @Test
-    void who_was_removed_refuses_proposals_without_asking_anybody() {
-        Scene scene = Scene.led(4).change(1, 1, members("1 2 3")).settle().isolate(4);
-        assertThat(scene.core(4).isRemoved()).isTrue();
-        assertThat(scene.core(3).isRemoved()).isFalse();
-        scene.propose(4);
-        assertThat(scene.actor(4).refusedProposals).containsValue(Refusal.REMOVED);
+    void removed_member_rejects_proposals_locally() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(4)
+                .changeMembership(1, 1, parseMembers("1 2 3"))
+                .runUntilIdle()
+                .isolate(4);
+        assertThat(cluster.core(4).isRemoved()).isTrue();
+        assertThat(cluster.core(3).isRemoved()).isFalse();
+        cluster.propose(4);
+        assertThat(cluster.member(4).rejectedProposals).containsValue(Refusal.REMOVED);
     }
 }

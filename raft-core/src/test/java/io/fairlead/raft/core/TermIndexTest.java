@@ -18,39 +18,39 @@ class TermIndexTest {
     private long first;
 
     @Test
-    void terms_are_those_of_the_entries_however_the_log_changes() {
+    void term_index_matches_a_reference_model_under_random_log_changes() {
         for (int step = 0; step < 3_000; step++) {
-            long what = random.below(100);
-            if (what < 80) {
+            long operation = random.nextBelow(100);
+            if (operation < 80) {
                 append();
-            } else if (what < 90) {
+            } else if (operation < 90) {
                 truncate();
-            } else if (what < 99) {
+            } else if (operation < 99) {
                 compact();
             } else {
                 reset();
             }
-            compare();
+            assertMatchesModel();
         }
     }
 
     private void append() {
-        long term = expected.get(expected.size() - 1) + random.below(3);
+        long term = expected.get(expected.size() - 1) + random.nextBelow(3);
         terms.append(first + expected.size(), term);
         expected.add(term);
     }
 
     private void truncate() {
-        int kept = Math.max(1, expected.size() - (int) random.below(6));
+        int kept = Math.max(1, expected.size() - (int) random.nextBelow(6));
         terms.truncateFrom(first + kept);
         expected.subList(kept, expected.size()).clear();
     }
 
     private void compact() {
-        int gone = (int) random.below(Math.min(8, expected.size()));
-        terms.compactTo(first + gone);
-        expected.subList(0, gone).clear();
-        first += gone;
+        int compacted = (int) random.nextBelow(Math.min(8, expected.size()));
+        terms.compactTo(first + compacted);
+        expected.subList(0, compacted).clear();
+        first += compacted;
     }
 
     private void reset() {
@@ -61,12 +61,12 @@ class TermIndexTest {
         expected.add(term);
     }
 
-    private void compare() {
+    private void assertMatchesModel() {
         assertThat(terms.termAt(first - 1)).as("term of a compacted entry").isEqualTo(TermIndex.UNKNOWN);
         for (int i = 0; i < expected.size(); i++) {
             assertThat(terms.termAt(first + i)).isEqualTo(expected.get(i));
         }
-        long bound = expected.get(0) - 1 + random.below(6);
+        long bound = expected.get(0) - 1 + random.nextBelow(6);
         long within = expected.stream().filter(term -> term <= bound).count();
         assertThat(terms.lastIndexOfTermAtMost(bound, first + expected.size() - 1))
                 .isEqualTo(first + within - 1);

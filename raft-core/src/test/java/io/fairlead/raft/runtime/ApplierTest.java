@@ -2,7 +2,7 @@ package io.fairlead.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks that reach the applier together take effect in their order, and each entry takes effect once. */
 class ApplierTest {
-    private static final Configuration ALONE = Configuration.ofVoters(List.of(Member.of(1, "one")));
+    private static final Configuration SINGLE_VOTER = Configuration.ofVoters(List.of(Member.of(1, "one")));
 
     private final MemoryStores stores = new MemoryStores();
     private final LogStore log = stores.openLog(new MemoryDisk(), "log", new Stores.LogSettings(0, 0, 0, 0, 0, 0));
@@ -32,7 +32,7 @@ class ApplierTest {
     private final VirtualWorker worker = new VirtualWorker();
     private final List<String> reports = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
-    private ValueList machine = new ValueList(ValueList.Saved.NOTHING);
+    private ValueList machine = new ValueList(ValueList.SavedState.NOTHING);
     private Applier<Long> applier = newApplier();
 
     /** Creates an applier that replays the log from its start, even if the state machine has applied some entries. */
@@ -45,10 +45,10 @@ class ApplierTest {
                 log,
                 snapshots,
                 new PendingProposals<>(16, 1 << 20),
-                new PublishedState(ALONE, applied, Standing.WHOLE),
+                new PublishedState(SINGLE_VOTER, applied, Standing.WHOLE),
                 new EntryId(0, applied),
                 EntryId.ZERO,
-                new ConfigurationAt(EntryId.ZERO, ALONE),
+                new ConfigurationAt(EntryId.ZERO, SINGLE_VOTER),
                 worker,
                 new Recorder(),
                 (what, cause) -> failures.add(cause),
@@ -57,14 +57,14 @@ class ApplierTest {
     }
 
     private void givenStateUpTo(long index) {
-        machine = new ValueList(new ValueList.Saved(index, ValueList.range(1, index)));
+        machine = new ValueList(new ValueList.SavedState(index, ValueList.range(1, index)));
         applier = newApplier();
     }
 
     /** Returns command entries whose values equal their indexes. */
     private static List<Entry> entries(long from, long to) {
         return LongStream.rangeClosed(from, to)
-                .mapToObj(index -> Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.add(index))
+                .mapToObj(index -> Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.addCommand(index))
                         .stamp(1, index))
                 .toList();
     }
@@ -79,8 +79,8 @@ class ApplierTest {
 
     private ApplierTask restore(long index) throws IOException {
         try (SnapshotStore.Draft draft =
-                snapshots.create(new SnapshotMeta(index, new EntryId(1, index), ALONE, 0, 0, 0))) {
-            new ValueList(new ValueList.Saved(index, ValueList.range(1, index)))
+                snapshots.create(new SnapshotMeta(index, new EntryId(1, index), SINGLE_VOTER, 0, 0, 0))) {
+            new ValueList(new ValueList.SavedState(index, ValueList.range(1, index)))
                     .snapshot()
                     .writeTo(draft.stream());
             return new ApplierTask.Restore(draft.publish());
@@ -89,7 +89,7 @@ class ApplierTest {
 
     private void run(ApplierTask... tasks) {
         List.of(tasks).forEach(applier::offer);
-        worker.pass(0);
+        worker.advanceTime(0);
     }
 
     @Test
@@ -184,24 +184,24 @@ class ApplierTest {
         assertThat(machine.isClosed).isTrue();
     }
 
-    private final class Recorder implements Applier.Reports {
+    private final class Recorder implements Applier.Listener {
         @Override
-        public void applied(EntryId index, long durableIndex, List<ConfigurationAt> configurations) {
+        public void onApplied(EntryId index, long durableIndex, List<ConfigurationAt> configurations) {
             reports.add("applied " + index.index());
         }
 
         @Override
-        public void restored(SnapshotMeta snapshot) {
+        public void onSnapshotRestored(SnapshotMeta snapshot) {
             reports.add("restored " + snapshot.lastIncluded().index());
         }
 
         @Override
-        public void frozen(SnapshotMeta draft, StateMachine.Snapshot state) {
+        public void onSnapshotCaptured(SnapshotMeta draft, StateMachine.Snapshot state) {
             reports.add("frozen " + draft.lastIncluded());
         }
 
         @Override
-        public void notWritten(IOException cause) {
+        public void onSnapshotWriteFailed(IOException cause) {
             reports.add("not written");
         }
     }

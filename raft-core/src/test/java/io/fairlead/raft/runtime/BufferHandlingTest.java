@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BufferHandlingTest {
     private static final int MAX_ENTRY_BYTES = 1024;
 
-    private final SteppedCluster cluster = SteppedCluster.ofThree(settings ->
+    private final SteppedCluster cluster = SteppedCluster.startThreeMembers(settings ->
             settings.maxEntryBytes(MAX_ENTRY_BYTES).retainedEntries(0).retainedBytes(1));
     private final RaftGroup<Long> leader = cluster.node(1).group();
     private final RaftGroup<Long> follower = cluster.node(2).group();
@@ -24,13 +24,13 @@ class BufferHandlingTest {
     @ParameterizedTest
     @EnumSource(BufferLayout.class)
     void retried_proposal_contains_the_remaining_bytes_of_its_buffer(BufferLayout layout) {
-        ByteBuffer command = layout.copyOf(TestCluster.add(7));
+        ByteBuffer command = layout.copyOf(TestCluster.addCommand(7));
         cluster.isolate(1);
 
         CompletionStage<Long> result = follower.propose(command);
 
-        assertThat(cluster.get(result)).isEqualTo(7);
-        assertThat(command).isEqualTo(TestCluster.add(7));
+        assertThat(cluster.awaitResult(result)).isEqualTo(7);
+        assertThat(command).isEqualTo(TestCluster.addCommand(7));
     }
 
     @ParameterizedTest
@@ -39,7 +39,7 @@ class BufferHandlingTest {
         ByteBuffer largest = layout.copyOf(ByteBuffer.allocate(MAX_ENTRY_BYTES));
         ByteBuffer tooLarge = layout.copyOf(ByteBuffer.allocate(MAX_ENTRY_BYTES + 1));
 
-        assertThat(cluster.get(leader.propose(largest))).isZero();
+        assertThat(cluster.awaitResult(leader.propose(largest))).isZero();
         assertThat(cluster.failureOf(leader.propose(tooLarge))).hasMessageContaining("1025 bytes");
     }
 
@@ -50,21 +50,21 @@ class BufferHandlingTest {
         ByteBuffer request = layout.copyOf(content);
         leader.answerAsLeader(received -> CompletableFuture.completedFuture(layout.copyOf(received)));
 
-        assertThat(cluster.get(follower.askLeader(request))).isEqualTo(content);
+        assertThat(cluster.awaitResult(follower.askLeader(request))).isEqualTo(content);
         assertThat(request).isEqualTo(content);
     }
 
     @Test
     void caller_may_reuse_its_buffer_as_soon_as_the_call_returns() {
         leader.answerAsLeader(CompletableFuture::completedFuture);
-        ByteBuffer buffer = TestCluster.add(7);
+        ByteBuffer buffer = TestCluster.addCommand(7);
         CompletionStage<Long> result = follower.propose(buffer);
         CompletionStage<ByteBuffer> response = follower.askLeader(buffer);
 
         buffer.putLong(0, 99);
 
-        assertThat(cluster.get(result)).isEqualTo(7);
-        assertThat(cluster.get(response)).isEqualTo(TestCluster.add(7));
+        assertThat(cluster.awaitResult(result)).isEqualTo(7);
+        assertThat(cluster.awaitResult(response)).isEqualTo(TestCluster.addCommand(7));
     }
 
     @ParameterizedTest
@@ -73,10 +73,10 @@ class BufferHandlingTest {
         int values = 1_200; // The snapshot needs three chunks.
         cluster.isolate(2);
         cluster.write(1, 1, values);
-        cluster.get(leader.takeSnapshot());
-        cluster.pass(Duration.ofSeconds(4));
+        cluster.awaitResult(leader.takeSnapshot());
+        cluster.advanceTime(Duration.ofSeconds(4));
         cluster.heal();
-        cluster.hold(SnapshotChunk.class::isInstance);
+        cluster.holdMessages(SnapshotChunk.class::isInstance);
         cluster.await("the first two chunks", () -> cluster.held.size() == 2);
 
         for (int i = 0; i < 3; i++) {
@@ -88,7 +88,7 @@ class BufferHandlingTest {
                     chunk.offset(),
                     layout.copyOf(chunk.data()),
                     chunk.crc32c()));
-            cluster.settle();
+            cluster.runDueTasks();
         }
 
         assertThat(cluster.node(2).values()).isEqualTo(ValueList.range(1, values));

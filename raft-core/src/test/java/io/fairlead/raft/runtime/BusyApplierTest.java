@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,88 +22,88 @@ import org.junit.jupiter.api.Test;
 /** Checks which requests wait while the leader's apply thread is blocked. */
 class BusyApplierTest {
     private final TestCluster cluster =
-            TestCluster.started(3, TestCluster.quickConfig().build());
+            TestCluster.startCluster(3, TestCluster.quickConfig().build());
     private final RaftGroup<Long> leader = cluster.group(cluster.leader());
     private final RaftGroup<Long> follower = cluster.group(cluster.follower());
-    private final ExecutorService own = Executors.newSingleThreadExecutor(task -> new Thread(task, "own"));
-    private final CompletableFuture<Boolean> free = new CompletableFuture<>();
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "own"));
+    private final CompletableFuture<Boolean> unblock = new CompletableFuture<>();
 
     @BeforeEach
-    void occupyTheApplier() {
+    void blockApplier() {
         CompletableFuture<Boolean> busy = new CompletableFuture<>();
-        get(leader.propose(add(1)));
-        var unused = leader.read(Consistency.LINEARIZABLE, () -> busy.complete(true) && free.join());
-        get(busy);
+        awaitResult(leader.propose(addCommand(1)));
+        var unused = leader.read(Consistency.LINEARIZABLE, () -> busy.complete(true) && unblock.join());
+        awaitResult(busy);
     }
 
     @AfterEach
     void stop() {
-        free.complete(true);
+        unblock.complete(true);
         cluster.close();
-        own.shutdown();
+        executor.shutdown();
     }
 
     @Test
-    void a_barrier_for_an_executor_does_not_wait_if_all_is_applied() {
-        CompletableFuture<Boolean> asked = new CompletableFuture<>();
+    void read_barrier_with_an_executor_bypasses_a_blocked_applier_if_its_index_is_applied() {
+        CompletableFuture<Boolean> callbackAttached = new CompletableFuture<>();
         // Block the executor, so that the barrier cannot complete before the callback is attached.
-        own.execute(asked::join);
+        executor.execute(callbackAttached::join);
 
-        CompletionStage<String> thread = leader.readBarrier(Consistency.LINEARIZABLE, own)
+        CompletionStage<String> thread = leader.readBarrier(Consistency.LINEARIZABLE, executor)
                 .thenApply(index -> Thread.currentThread().getName());
         CompletableFuture<String> seen = new CompletableFuture<>();
         var unused = thread.thenAccept(seen::complete);
-        asked.complete(true);
+        callbackAttached.complete(true);
 
-        assertThat(get(seen)).isEqualTo("own");
+        assertThat(awaitResult(seen)).isEqualTo("own");
     }
 
     @Test
-    void it_waits_for_a_write_that_another_member_has_answered() {
-        get(follower.propose(add(10)));
+    void read_barrier_waits_for_a_write_that_another_member_acknowledged() {
+        awaitResult(follower.propose(addCommand(10)));
         Counter counter = cluster.counter(leader.memberId());
 
         CompletionStage<Long> sum =
-                leader.readBarrier(Consistency.LINEARIZABLE, own).thenApply(index -> counter.sum);
+                leader.readBarrier(Consistency.LINEARIZABLE, executor).thenApply(index -> counter.sum);
         // These reads ensure that the leader has completed a ReadIndex round.
-        get(follower.readBarrier(Consistency.LINEARIZABLE));
-        get(follower.readBarrier(Consistency.LINEARIZABLE));
-        get(CompletableFuture.runAsync(() -> {}, own));
-        free.complete(true);
+        awaitResult(follower.readBarrier(Consistency.LINEARIZABLE));
+        awaitResult(follower.readBarrier(Consistency.LINEARIZABLE));
+        awaitResult(CompletableFuture.runAsync(() -> {}, executor));
+        unblock.complete(true);
 
-        assertThat(get(sum)).isEqualTo(11);
+        assertThat(awaitResult(sum)).isEqualTo(11);
     }
 
     @Test
-    void a_read_that_times_out_names_the_apply_thread() {
+    void read_timeout_message_names_the_blocked_apply_thread() {
         RaftConfig config =
                 TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(1)).build();
-        try (TestCluster alone = TestCluster.started(1, config)) {
-            RaftGroup<Long> group = alone.group(alone.leader());
+        try (TestCluster singleMember = TestCluster.startCluster(1, config)) {
+            RaftGroup<Long> group = singleMember.group(singleMember.leader());
             CompletableFuture<Boolean> busy = new CompletableFuture<>();
-            var unused = group.read(Consistency.LOCAL, () -> busy.complete(true) && free.join());
-            get(busy);
+            var unused = group.read(Consistency.LOCAL, () -> busy.complete(true) && unblock.join());
+            awaitResult(busy);
             try {
-                assertThatThrownBy(() -> get(group.readBarrier(Consistency.LINEARIZABLE)))
+                assertThatThrownBy(() -> awaitResult(group.readBarrier(Consistency.LINEARIZABLE)))
                         .hasMessageEndingWith("apply thread is slow or blocked");
             } finally {
-                free.complete(true);
+                unblock.complete(true);
             }
         }
     }
 
     @Test
-    void proposals_of_other_members_do_not_wait_and_take_the_leaders_along() {
+    void forwarded_proposals_release_the_batch_while_the_leaders_applier_is_blocked() {
         long before = leader.status().commitIndex();
         List<CompletionStage<Long>> atLeader = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            atLeader.add(leader.propose(add(1)));
+            atLeader.add(leader.propose(addCommand(1)));
             long committed = before + 2L * (i + 1);
-            get(follower.propose(add(1)));
+            awaitResult(follower.propose(addCommand(1)));
             cluster.await(() -> leader.status().commitIndex() == committed);
         }
-        free.complete(true);
+        unblock.complete(true);
 
-        assertThat(get(atLeader.get(9))).isEqualTo(20);
+        assertThat(awaitResult(atLeader.get(9))).isEqualTo(20);
     }
 }

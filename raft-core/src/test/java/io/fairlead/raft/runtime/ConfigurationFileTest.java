@@ -3,7 +3,7 @@ package io.fairlead.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Member;
@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 
 class ConfigurationFileTest {
     private final MemoryDisk disk = new MemoryDisk();
-    private final ConfigurationFile file = ConfigurationFile.ofBeginning(disk, "raft");
+    private final ConfigurationFile file = ConfigurationFile.forLogStart(disk, "raft");
 
     @Test
-    void what_was_written_last_is_read() throws IOException {
+    void read_returns_the_last_written_configuration() throws IOException {
         assertThat(file.read()).isEmpty();
         ConfigurationAt first = new ConfigurationAt(EntryId.ZERO, Configuration.empty());
         ConfigurationAt second = new ConfigurationAt(
@@ -30,16 +30,16 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void damage_is_found_wherever_it_is() throws IOException {
+    void corruption_of_any_byte_and_truncation_are_detected() throws IOException {
         file.write(new ConfigurationAt(new EntryId(1, 2), Configuration.ofVoters(List.of(Member.of(1, "a:1")))));
         DiskFile bytes = disk.open("raft/configuration", false);
         for (int i = 0; i < bytes.size(); i++) {
-            ByteBuffer one = ByteBuffer.allocate(1);
-            bytes.read(one, i);
-            byte good = one.get(0);
-            bytes.write(ByteBuffer.wrap(new byte[] {(byte) ~good}), i);
+            ByteBuffer singleByte = ByteBuffer.allocate(1);
+            bytes.read(singleByte, i);
+            byte original = singleByte.get(0);
+            bytes.write(ByteBuffer.wrap(new byte[] {(byte) ~original}), i);
             assertThatThrownBy(file::read).isInstanceOf(IOException.class).hasMessageContaining("corrupt");
-            bytes.write(ByteBuffer.wrap(new byte[] {good}), i);
+            bytes.write(ByteBuffer.wrap(new byte[] {original}), i);
         }
         bytes.truncate(10);
         assertThatThrownBy(file::read).isInstanceOf(IOException.class).hasMessageContaining("corrupt");

@@ -19,9 +19,9 @@ final class Counter implements StateMachine<Long> {
     /** The value that {@link #neverWaits()} returns. */
     boolean neverWaits;
     /** The number of padding bytes in each snapshot, to make a transfer take several chunks. */
-    int ballast;
+    int paddingBytes;
     /** Writing a snapshot blocks halfway until this latch is released. */
-    volatile CountDownLatch gate = new CountDownLatch(0);
+    volatile CountDownLatch snapshotLatch = new CountDownLatch(0);
     /** The number of snapshots whose writing has started. */
     final AtomicInteger snapshotsBegun = new AtomicInteger();
 
@@ -47,21 +47,21 @@ final class Counter implements StateMachine<Long> {
     public Snapshot snapshot() {
         long frozenSum = sum;
         long frozenCount = count;
-        int bytes = ballast;
+        int bytes = paddingBytes;
         return out -> {
             DataOutputStream data = new DataOutputStream(out);
             data.writeLong(frozenSum);
             snapshotsBegun.incrementAndGet();
-            awaitOpen();
+            awaitSnapshotLatch();
             data.writeLong(frozenCount);
             data.write(new byte[bytes]);
             data.flush();
         };
     }
 
-    private void awaitOpen() throws IOException {
+    private void awaitSnapshotLatch() throws IOException {
         try {
-            if (!gate.await(60, TimeUnit.SECONDS)) {
+            if (!snapshotLatch.await(60, TimeUnit.SECONDS)) {
                 throw new IOException("the snapshot latch was not released");
             }
         } catch (InterruptedException e) {

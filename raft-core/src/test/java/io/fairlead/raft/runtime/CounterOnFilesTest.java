@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,22 +32,23 @@ class CounterOnFilesTest {
     Path directory;
 
     @Test
-    void nothing_is_lost_over_restarts_snapshots_and_compactions() {
+    void writes_survive_restarts_snapshots_and_compactions() {
         long expected = 0;
-        for (int life = 0; life < 3; life++) {
-            try (TestCluster cluster = TestCluster.started(3, SMALL, directory)) {
+        for (int processRun = 0; processRun < 3; processRun++) {
+            try (TestCluster cluster = TestCluster.startCluster(3, SMALL, directory)) {
                 // Write in rounds, because a single batch would fill only one segment.
                 for (int round = 0; round < 4; round++) {
                     List<CompletionStage<Long>> results = new ArrayList<>();
                     for (int i = 0; i < 500; i++) {
-                        results.add(cluster.group(1 + i % 3).propose(add(1)));
+                        results.add(cluster.group(1 + i % 3).propose(addCommand(1)));
                     }
-                    results.forEach(TestCluster::get);
+                    results.forEach(TestCluster::awaitResult);
                 }
                 expected += 2000;
                 for (long reader = 1; reader <= 3; reader++) {
                     long id = reader;
-                    assertThat(get(cluster.group(id).read(Consistency.LINEARIZABLE, () -> cluster.counter(id).count)))
+                    assertThat(awaitResult(
+                                    cluster.group(id).read(Consistency.LINEARIZABLE, () -> cluster.counter(id).count)))
                             .isEqualTo(expected);
                 }
                 cluster.await(() -> cluster.group(1).status().firstIndex() > 1);
@@ -56,37 +57,37 @@ class CounterOnFilesTest {
     }
 
     @Test
-    void a_new_member_gets_a_snapshot_and_what_follows() {
-        try (TestCluster cluster = TestCluster.started(3, SMALL, directory)) {
+    void new_member_receives_a_snapshot_and_the_later_entries() {
+        try (TestCluster cluster = TestCluster.startCluster(3, SMALL, directory)) {
             long leader = cluster.leader();
             List<CompletionStage<Long>> results = new ArrayList<>();
             for (int i = 0; i < 3000; i++) {
-                results.add(cluster.group(leader).propose(add(1)));
+                results.add(cluster.group(leader).propose(addCommand(1)));
             }
-            results.forEach(TestCluster::get);
+            results.forEach(TestCluster::awaitResult);
             for (long id = 1; id <= 3; id++) {
                 long member = id;
                 cluster.await(() -> cluster.group(member).status().firstIndex() > 1);
             }
-            int ballast = 2 * SnapshotSender.MAX_CHUNK_BYTES;
-            TestCluster.Running joined = cluster.start(4, new Membership(List.of(), List.of()), ballast);
+            int paddingBytes = 2 * SnapshotSender.MAX_CHUNK_BYTES;
+            TestCluster.RunningMember joined = cluster.start(4, new Membership(List.of(), List.of()), paddingBytes);
             Membership four = Membership.of(
                             Member.of(1, "member-1"), Member.of(2, "member-2"), Member.of(3, "member-3"))
                     .withVoter(4, "member-4");
-            cluster.atLeader(group -> group.changeMembership(four, -1));
-            assertThat(get(joined.group().read(Consistency.LINEARIZABLE, () -> joined.counter().count)))
+            cluster.callLeader(group -> group.changeMembership(four, -1));
+            assertThat(awaitResult(joined.group().read(Consistency.LINEARIZABLE, () -> joined.counter().count)))
                     .isEqualTo(3000);
-            assertThat(get(joined.group().propose(add(1)))).isEqualTo(3001);
+            assertThat(awaitResult(joined.group().propose(addCommand(1)))).isEqualTo(3001);
             cluster.await(() -> joined.group().status().firstIndex() > 1);
             cluster.stop(4);
-            TestCluster.Running again = cluster.start(4, new Membership(List.of(), List.of()), ballast);
-            assertThat(get(again.group().propose(add(1)))).isEqualTo(3002);
+            TestCluster.RunningMember again = cluster.start(4, new Membership(List.of(), List.of()), paddingBytes);
+            assertThat(awaitResult(again.group().propose(addCommand(1)))).isEqualTo(3002);
             assertThat(again.group().configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
         }
     }
 
     @Test
-    void a_data_directory_has_one_owner() {
+    void data_directory_that_is_locked_or_belongs_to_another_member_is_rejected() {
         RaftNode.Builder builder = RaftNode.builder()
                 .clusterId(1)
                 .memberId(1)
@@ -103,7 +104,7 @@ class CounterOnFilesTest {
     }
 
     @Test
-    void every_problem_of_a_configuration_is_named() {
+    void builder_error_lists_all_missing_settings() {
         assertThatThrownBy(RaftNode.builder()::build)
                 .isInstanceOf(InvalidConfigException.class)
                 .hasMessageContaining("cluster-id")

@@ -28,7 +28,7 @@ class CrashPointsTest {
     /** The applier asks a persistent state machine for its durable index after this many entries. */
     private static final int DURABLE_CHECK = 1024;
 
-    private static SteppedCluster withShortLogs(boolean persistent) {
+    private static SteppedCluster clusterWithFrequentCompaction(boolean persistent) {
         SteppedCluster cluster = new SteppedCluster(
                 3, settings -> settings.retainedEntries(0).retainedBytes(1).snapshotEveryEntries(10));
         cluster.nodes().forEach(node -> node.persistent = persistent);
@@ -37,7 +37,7 @@ class CrashPointsTest {
 
     private static void addLearner(SteppedCluster cluster, long id) {
         RaftGroup<Long> leader = cluster.node(cluster.leader()).group();
-        cluster.get(leader.changeMembership(
+        cluster.awaitResult(leader.changeMembership(
                 new Membership(cluster.initial.voters(), List.of(Member.of(id, "member-" + id))), -1));
     }
 
@@ -45,7 +45,7 @@ class CrashPointsTest {
     @ValueSource(booleans = {false, true})
     void compaction_keeps_the_state_and_the_configuration(boolean persistent) {
         int count = persistent ? DURABLE_CHECK : 12;
-        List<String> writes = crashAtEveryWrite(2, () -> withShortLogs(persistent), cluster -> {
+        List<String> writes = crashAtEveryWrite(2, () -> clusterWithFrequentCompaction(persistent), cluster -> {
             addLearner(cluster, 4);
             cluster.write(1, 1, count);
             addLearner(cluster, 5);
@@ -60,17 +60,17 @@ class CrashPointsTest {
     @ValueSource(ints = {3, 40})
     void snapshot_replaces_the_uncommitted_entries_of_an_old_leader(int uncommitted) {
         Supplier<SteppedCluster> diverged = () -> {
-            SteppedCluster cluster = withShortLogs(false);
+            SteppedCluster cluster = clusterWithFrequentCompaction(false);
             cluster.isolate(1);
             List<CompletableFuture<Long>> unused = LongStream.range(-uncommitted, 0)
                     .mapToObj(cluster.node(1)::propose)
                     .toList();
-            cluster.settle();
+            cluster.runDueTasks();
             cluster.node(1).restart(); // Restart the old leader, so that it does not retry its proposals.
             long leader = cluster.replaceLeader().id;
             addLearner(cluster, 4);
             cluster.write(leader, 1, 20);
-            cluster.pass(Duration.ofSeconds(3));
+            cluster.advanceTime(Duration.ofSeconds(3));
             assertThat(cluster.node(leader).status().firstIndex()).isGreaterThan(10);
             return cluster;
         };
@@ -83,10 +83,10 @@ class CrashPointsTest {
     @Test
     void follower_replaces_an_uncommitted_configuration() {
         Supplier<SteppedCluster> diverged = () -> {
-            SteppedCluster cluster = SteppedCluster.ofThree();
+            SteppedCluster cluster = SteppedCluster.startThreeMembers();
             cluster.isolate(1);
             var unused = cluster.node(1).group().changeMembership(cluster.initial.without(3), -1);
-            cluster.settle();
+            cluster.runDueTasks();
             assertThat(cluster.node(1).group().configuration().isVoter(3)).isFalse();
             cluster.write(cluster.replaceLeader().id, 1, 3);
             return cluster;
@@ -96,9 +96,9 @@ class CrashPointsTest {
     }
 
     @Test
-    void voter_keeps_its_term_and_vote() {
-        List<String> writes = crashAtEveryWrite(2, SteppedCluster::ofThree, cluster -> {
-            cluster.get(cluster.node(1).group().transferLeadership(3));
+    void voter_keeps_its_term_and_vote_after_a_crash_at_any_write() {
+        List<String> writes = crashAtEveryWrite(2, SteppedCluster::startThreeMembers, cluster -> {
+            cluster.awaitResult(cluster.node(1).group().transferLeadership(3));
             cluster.write(3, 1, 2);
         });
 
@@ -108,8 +108,8 @@ class CrashPointsTest {
     @ParameterizedTest
     @ValueSource(strings = {"log", "state", "disk"})
     void member_stays_in_repair_mode_until_it_has_recovered_what_it_lost(String loss) {
-        Supplier<SteppedCluster> damaged = () -> {
-            SteppedCluster cluster = withShortLogs(false);
+        Supplier<SteppedCluster> withDataLoss = () -> {
+            SteppedCluster cluster = clusterWithFrequentCompaction(false);
             cluster.write(1, 1, 12);
             cluster.write(1, 13, 15);
             switch (loss) {
@@ -121,7 +121,7 @@ class CrashPointsTest {
         };
 
         List<String> writes =
-                crashAtEveryWrite(2, damaged, cluster -> cluster.node(2).start());
+                crashAtEveryWrite(2, withDataLoss, cluster -> cluster.node(2).start());
 
         assertThat(writes).containsSubsequence("write standing", "sync", "delete standing");
     }
@@ -138,7 +138,7 @@ class CrashPointsTest {
             node.writes.clear();
             node.crashAtWrite(point);
             scenario.accept(cluster);
-            cluster.pass(Duration.ofSeconds(3));
+            cluster.advanceTime(Duration.ofSeconds(3));
             List<String> writes = List.copyOf(node.writes);
             boolean hasCrashed = !node.isUp();
             try {
@@ -167,11 +167,11 @@ class CrashPointsTest {
                         .as("entries that conflict with the snapshot")
                         .noneMatch(entry -> entry.index() == last.index() && entry.term() != last.term()));
         if (node.status().standing() == Standing.WHOLE) {
-            checkPromises(cluster, node);
+            assertAcknowledgedStateIsDurable(cluster, node);
         }
 
         cluster.heal();
-        cluster.converge();
+        cluster.awaitConvergence();
         SteppedNode other = cluster.node(node.id % 3 + 1);
         assertThat(node.values())
                 .isEqualTo(other.values())
@@ -180,15 +180,15 @@ class CrashPointsTest {
     }
 
     /** Checks that every term, vote and entry that the member acknowledged is on its disk. */
-    private static void checkPromises(SteppedCluster cluster, SteppedNode node) {
+    private static void assertAcknowledgedStateIsDurable(SteppedCluster cluster, SteppedNode node) {
         HardState hardState = node.syncedLog().recovered().hardState();
-        for (RequestVoteReply vote : cluster.sent(RequestVoteReply.class, node.id)) {
+        for (RequestVoteReply vote : cluster.messagesSent(RequestVoteReply.class, node.id)) {
             assertThat(hardState.term()).isGreaterThanOrEqualTo(vote.term());
             if (vote.granted() && vote.term() == hardState.term() && !node.writes.contains("write standing")) {
                 assertThat(hardState.votedFor()).isEqualTo(vote.to());
             }
         }
-        for (AppendEntriesReply reply : cluster.sent(AppendEntriesReply.class, node.id)) {
+        for (AppendEntriesReply reply : cluster.messagesSent(AppendEntriesReply.class, node.id)) {
             assertThat(hardState.term()).isGreaterThanOrEqualTo(reply.term());
             if (reply.success() && reply.term() == hardState.term()) {
                 assertThat(node.status().lastIndex()).isGreaterThanOrEqualTo(reply.index());

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -60,25 +60,26 @@ class EmbeddingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_group_is_opened_with_sessions_always_or_never(boolean first) {
+    void reopening_a_group_with_a_different_session_mode_is_rejected(boolean first) {
         MemoryDisk disk = new MemoryDisk();
         MemoryStores stores = new MemoryStores();
-        Membership alone = Membership.of(Member.of(1, "one"));
+        Membership singleVoter = Membership.of(Member.of(1, "one"));
         try (RaftNode node = node(1, disk, stores)) {
-            get(open(node, first, alone).propose(add(5)));
+            awaitResult(open(node, first, singleVoter).propose(addCommand(5)));
         }
         try (RaftNode node = node(1, disk, stores)) {
-            assertThatThrownBy(() -> open(node, !first, alone))
+            assertThatThrownBy(() -> open(node, !first, singleVoter))
                     .isInstanceOf(InvalidConfigException.class)
                     .hasMessageContaining(first ? "created with sessions" : "created without sessions");
         }
         try (RaftNode node = node(1, disk, stores)) {
-            assertThat(get(open(node, first, alone).propose(add(5)))).isEqualTo(10);
+            assertThat(awaitResult(open(node, first, singleVoter).propose(addCommand(5))))
+                    .isEqualTo(10);
         }
     }
 
     @Test
-    void members_that_are_opened_differently_found_nothing_and_say_why() {
+    void bootstrap_with_mixed_session_modes_fails_with_an_explanation() {
         config = TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(2)).build();
         Membership members = Membership.of(Member.of(1, "one"), Member.of(2, "two"), Member.of(3, "three"));
         List<RaftNode> nodes = new ArrayList<>();
@@ -88,9 +89,9 @@ class EmbeddingTest {
             groups.add(open(nodes.get(nodes.size() - 1), id < 3, members));
         }
 
-        TestCluster.pollUntil(
-                () -> get(groups.get(0).explain()).stream().anyMatch(line -> line.contains("without sessions")));
-        assertThatThrownBy(() -> get(groups.get(0).propose(add(5))))
+        TestCluster.pollUntil(() ->
+                awaitResult(groups.get(0).explain()).stream().anyMatch(line -> line.contains("without sessions")));
+        assertThatThrownBy(() -> awaitResult(groups.get(0).propose(addCommand(5))))
                 .isInstanceOf(NotAcceptedException.class)
                 .hasMessageContaining("member 3")
                 .hasMessageContaining("was opened without sessions, but this member with sessions");
@@ -99,32 +100,32 @@ class EmbeddingTest {
     }
 
     @Test
-    void a_newcomer_that_is_opened_differently_stops_before_it_takes_in_anything() {
-        RaftNode founder = node(1, new MemoryDisk(), new MemoryStores());
-        RaftGroup<Long> group = open(founder, true, Membership.of(Member.of(1, "one")));
-        get(group.propose(add(5)));
+    void new_member_with_a_different_session_mode_stops_before_applying_entries() {
+        RaftNode initialMember = node(1, new MemoryDisk(), new MemoryStores());
+        RaftGroup<Long> group = open(initialMember, true, Membership.of(Member.of(1, "one")));
+        awaitResult(group.propose(addCommand(5)));
         RaftNode other = node(2, new MemoryDisk(), new MemoryStores());
-        RaftGroup<Long> newcomer = open(other, false, Membership.of());
+        RaftGroup<Long> newMember = open(other, false, Membership.of());
         group.changeMembership(Membership.of(Member.of(1, "one"), Member.of(2, "two")), -1);
 
-        assertThatThrownBy(() -> get(newcomer.stopped()))
+        assertThatThrownBy(() -> awaitResult(newMember.stopped()))
                 .isInstanceOf(GroupStoppedException.class)
                 .hasMessageContaining("runs with sessions on the other members");
-        assertThat(newcomer.status().appliedIndex()).isZero();
+        assertThat(newMember.status().appliedIndex()).isZero();
 
         other.close();
-        founder.close();
+        initialMember.close();
     }
 
     @Test
-    void reads_run_where_commands_are_applied() {
+    void reads_run_on_the_apply_thread() {
         try (TestCluster cluster =
-                TestCluster.started(1, TestCluster.quickConfig().build())) {
+                TestCluster.startCluster(1, TestCluster.quickConfig().build())) {
             RaftGroup<Long> group = cluster.group(1);
             Set<String> threads = ConcurrentHashMap.newKeySet();
             List<CompletableFuture<?>> reads = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
-                group.propose(add(1));
+                group.propose(addCommand(1));
                 for (Consistency consistency : List.of(Consistency.LOCAL, Consistency.LINEARIZABLE)) {
                     reads.add(group.read(
                                     consistency,
@@ -132,10 +133,10 @@ class EmbeddingTest {
                             .toCompletableFuture());
                 }
             }
-            reads.forEach(TestCluster::get);
+            reads.forEach(TestCluster::awaitResult);
 
             assertThat(threads).singleElement().asString().startsWith("raft-apply");
-            assertThatThrownBy(() -> get(group.read(Consistency.LOCAL, () -> {
+            assertThatThrownBy(() -> awaitResult(group.read(Consistency.LOCAL, () -> {
                         throw new IllegalArgumentException("no such seat");
                     })))
                     .hasMessage("no such seat");
@@ -143,70 +144,73 @@ class EmbeddingTest {
     }
 
     @Test
-    void a_removed_member_is_told_and_stops() {
+    void removed_member_notifies_its_listeners_and_stops() {
         try (TestCluster cluster =
-                TestCluster.started(3, TestCluster.quickConfig().build())) {
+                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
             long leader = cluster.leader();
-            long gone = cluster.follower();
-            CompletableFuture<Throwable> told = new CompletableFuture<>();
-            cluster.group(gone).addListener(new RaftListener() {
+            long removed = cluster.follower();
+            CompletableFuture<Throwable> stopCause = new CompletableFuture<>();
+            cluster.group(removed).addListener(new RaftListener() {
                 @Override
                 public void onStopped(@Nullable Throwable cause) {
-                    told.complete(requireNonNull(cause));
+                    stopCause.complete(requireNonNull(cause));
                 }
             });
-            Membership rest = new Membership(
-                    cluster.founders.voters().stream()
-                            .filter(member -> member.id() != gone)
+            Membership remaining = new Membership(
+                    cluster.initialMembers.voters().stream()
+                            .filter(member -> member.id() != removed)
                             .toList(),
                     List.of());
             cluster.awaitAllFollowers();
-            cluster.atLeader(group -> group.changeMembership(rest, -1));
+            cluster.callLeader(group -> group.changeMembership(remaining, -1));
 
-            assertThat(get(told)).hasMessageContaining("member " + gone + " was removed from group 1");
-            assertThat(cluster.group(gone).status().role()).isEqualTo(Role.STOPPED);
-            assertThat(get(cluster.group(gone).explain()))
+            assertThat(awaitResult(stopCause)).hasMessageContaining("member " + removed + " was removed from group 1");
+            assertThat(cluster.group(removed).status().role()).isEqualTo(Role.STOPPED);
+            assertThat(awaitResult(cluster.group(removed).explain()))
                     .singleElement()
                     .asString()
                     .contains("was removed");
-            assertThatThrownBy(() -> get(cluster.group(gone).propose(add(1))))
+            assertThatThrownBy(() -> awaitResult(cluster.group(removed).propose(addCommand(1))))
                     .isInstanceOf(GroupStoppedException.class)
                     .hasMessageContaining("was removed");
-            assertThat(get(cluster.group(leader).propose(add(1)))).isEqualTo(1);
+            assertThat(awaitResult(cluster.group(leader).propose(addCommand(1))))
+                    .isEqualTo(1);
         }
     }
 
     @Test
-    void a_member_that_may_stay_waits_to_be_added_again() {
-        try (TestCluster cluster = TestCluster.started(
+    void removed_member_that_is_configured_to_keep_running_can_be_added_again() {
+        try (TestCluster cluster = TestCluster.startCluster(
                 3, TestCluster.quickConfig().stopsWhenRemoved(false).build())) {
             cluster.leader();
-            long gone = cluster.follower();
-            Membership rest = new Membership(
-                    cluster.founders.voters().stream()
-                            .filter(member -> member.id() != gone)
+            long removed = cluster.follower();
+            Membership remaining = new Membership(
+                    cluster.initialMembers.voters().stream()
+                            .filter(member -> member.id() != removed)
                             .toList(),
                     List.of());
             cluster.awaitAllFollowers();
-            cluster.atLeader(group -> group.changeMembership(rest, -1));
-            cluster.await(() -> get(cluster.group(gone).explain()).get(0).contains("was removed"));
-            assertThatThrownBy(() -> get(cluster.group(gone).propose(add(1))))
+            cluster.callLeader(group -> group.changeMembership(remaining, -1));
+            cluster.await(
+                    () -> awaitResult(cluster.group(removed).explain()).get(0).contains("was removed"));
+            assertThatThrownBy(() -> awaitResult(cluster.group(removed).propose(addCommand(1))))
                     .isInstanceOfSatisfying(
                             NotAcceptedException.class,
                             refused -> assertThat(refused.reason()).isEqualTo(Refusal.REMOVED));
 
-            cluster.atLeader(group -> group.changeMembership(cluster.founders, -1));
-            assertThat(get(cluster.group(gone).propose(add(1)))).isEqualTo(1);
+            cluster.callLeader(group -> group.changeMembership(cluster.initialMembers, -1));
+            assertThat(awaitResult(cluster.group(removed).propose(addCommand(1))))
+                    .isEqualTo(1);
         }
     }
 
     @Test
-    void whoever_has_handed_over_says_so() {
+    void old_leader_no_longer_reports_the_leader_role_when_the_transfer_completes() {
         try (TestCluster cluster =
-                TestCluster.started(3, TestCluster.quickConfig().build())) {
-            get(cluster.group(1).propose(add(1)));
+                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
+            awaitResult(cluster.group(1).propose(addCommand(1)));
             for (int i = 0; i < 10; i++) {
-                Role after = cluster.atLeader(group -> group.transferLeadership(0)
+                Role after = cluster.callLeader(group -> group.transferLeadership(0)
                         .thenApply(done -> group.status().role()));
                 assertThat(after).isNotEqualTo(Role.LEADER);
             }
@@ -215,27 +219,28 @@ class EmbeddingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_command_that_cannot_be_applied_is_named(boolean sessions) {
+    void state_machine_failure_names_the_failing_entry(boolean sessions) {
         Counter counter = new Counter();
         MemoryDisk disk = new MemoryDisk();
-        Membership alone = Membership.of(Member.of(1, "one"));
+        Membership singleVoter = Membership.of(Member.of(1, "one"));
         try (RaftNode node = node(1, disk, new MemoryStores())) {
-            RaftGroup<Long> group =
-                    sessions ? node.openGroup(1, alone, counter, SESSIONS) : node.openGroup(1, alone, counter);
+            RaftGroup<Long> group = sessions
+                    ? node.openGroup(1, singleVoter, counter, SESSIONS)
+                    : node.openGroup(1, singleVoter, counter);
             node.start();
-            get(group.propose(add(1)));
+            awaitResult(group.propose(addCommand(1)));
             long last = group.status().lastIndex();
             counter.fail = true;
 
-            assertThatThrownBy(() -> get(group.propose(add(1))))
+            assertThatThrownBy(() -> awaitResult(group.propose(addCommand(1))))
                     .hasMessageContaining("failed at entry " + (last + 1) + " of term ")
                     .hasMessageContaining("asked to fail")
                     .hasMessageContaining("restart the members");
-            assertThatThrownBy(() -> get(group.stopped()))
+            assertThatThrownBy(() -> awaitResult(group.stopped()))
                     .hasMessage("asked to fail")
                     .satisfies(failure -> assertThat(failure.getSuppressed()[0])
                             .hasMessageContaining("failed at entry " + (last + 1)));
-            assertThat(get(group.explain())).first().asString().contains("failed at entry " + (last + 1));
+            assertThat(awaitResult(group.explain())).first().asString().contains("failed at entry " + (last + 1));
         }
     }
 }

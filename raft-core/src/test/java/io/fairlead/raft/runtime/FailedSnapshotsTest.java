@@ -29,7 +29,7 @@ class FailedSnapshotsTest {
     Path directory;
 
     @Test
-    void a_state_machine_may_close_the_streams_of_its_snapshot() {
+    void state_machine_may_close_the_streams_of_its_snapshot() {
         snapshot = out -> {
             try (ObjectOutputStream objects = new ObjectOutputStream(out)) {
                 objects.writeObject("state");
@@ -37,7 +37,7 @@ class FailedSnapshotsTest {
         };
         try (RaftNode node = node()) {
             RaftGroup<Long> group = start(node);
-            assertThat(TestCluster.get(group.takeSnapshot())).isPositive();
+            assertThat(TestCluster.awaitResult(group.takeSnapshot())).isPositive();
         }
 
         try (RaftNode node = node()) {
@@ -47,10 +47,10 @@ class FailedSnapshotsTest {
     }
 
     @Test
-    void a_start_from_an_incomplete_snapshot_names_the_snapshot() {
+    void startup_error_names_the_incomplete_snapshot() {
         snapshot = out -> out.write(1);
         try (RaftNode node = node()) {
-            TestCluster.get(start(node).takeSnapshot());
+            TestCluster.awaitResult(start(node).takeSnapshot());
         }
 
         try (RaftNode node = node()) {
@@ -68,20 +68,21 @@ class FailedSnapshotsTest {
         try (RaftNode node = node()) {
             RaftGroup<Long> group = start(node);
             for (int attempt = 1; attempt <= 2; attempt++) {
-                assertThatThrownBy(() -> TestCluster.get(group.takeSnapshot())).hasMessageContaining("no space");
+                assertThatThrownBy(() -> TestCluster.awaitResult(group.takeSnapshot()))
+                        .hasMessageContaining("no space");
                 assertThat(group.status().failedSnapshots()).isEqualTo(attempt);
             }
             assertThat(gauges.applyAsLong(Metric.FAILED_SNAPSHOTS)).isEqualTo(2);
-            assertThat(TestCluster.get(group.explain()))
+            assertThat(TestCluster.awaitResult(group.explain()))
                     .contains("cannot write a snapshot, so the log keeps growing: failed_attempts=2"
                             + " cause=java.io.IOException: no space left");
 
             snapshot = out -> out.write(1);
-            TestCluster.get(group.takeSnapshot());
+            TestCluster.awaitResult(group.takeSnapshot());
 
             assertThat(group.status().failedSnapshots()).isZero();
             assertThat(gauges.applyAsLong(Metric.FAILED_SNAPSHOTS)).isZero();
-            assertThat(TestCluster.get(group.explain())).noneMatch(line -> line.contains("snapshot"));
+            assertThat(TestCluster.awaitResult(group.explain())).noneMatch(line -> line.contains("snapshot"));
         }
     }
 
@@ -121,7 +122,7 @@ class FailedSnapshotsTest {
             }
         });
         node.start();
-        TestCluster.get(group.propose(TestCluster.add(1)));
+        TestCluster.awaitResult(group.propose(TestCluster.addCommand(1)));
         return group;
     }
 }

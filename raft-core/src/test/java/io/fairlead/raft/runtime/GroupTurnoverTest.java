@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -23,30 +23,30 @@ class GroupTurnoverTest {
     private static final int GROUPS_PER_BATCH = 500;
 
     /** This name prefix distinguishes the test's threads from those of other tests in the same JVM. */
-    private static final String THREADS = "turnover-";
+    private static final String THREAD_PREFIX = "turnover-";
 
     private final List<WeakReference<Counter>> machines = new ArrayList<>();
 
     @Test
-    void b168_of_ten_thousand_groups_that_came_and_went_no_thread_and_no_object_is_left() {
+    void opening_and_closing_10000_groups_leaks_no_threads_or_state_machines() {
         try (RaftNode node = RaftNode.builder()
                 .clusterId(1)
                 .memberId(1)
                 .disk(new MemoryDisk())
                 .stores(new MemoryStores())
                 .transport(new MemoryNetwork().transport(1))
-                .workers(new ThreadWorkers(THREADS))
+                .workers(new ThreadWorkers(THREAD_PREFIX))
                 .config(TestCluster.quickConfig().build())
                 .loops(2)
                 .build()) {
             node.start();
             openAndClose(node, 0);
-            long threads = threads();
+            long threads = countThreads();
             for (int batch = 1; batch < BATCHES; batch++) {
                 openAndClose(node, batch);
             }
             assertThat(machines).hasSize(BATCHES * GROUPS_PER_BATCH);
-            assertThat(threads()).isLessThanOrEqualTo(threads);
+            assertThat(countThreads()).isLessThanOrEqualTo(threads);
             awaitAllCollected();
         }
     }
@@ -59,8 +59,8 @@ class GroupTurnoverTest {
             long id = 1 + (long) batch * GROUPS_PER_BATCH + i;
             groups.add(node.openGroup(id, Membership.of(Member.of(1, "only")), machine));
         }
-        var sums = groups.stream().map(group -> group.propose(add(7))).toList();
-        sums.forEach(sum -> assertThat(get(sum)).isEqualTo(7));
+        var sums = groups.stream().map(group -> group.propose(addCommand(7))).toList();
+        sums.forEach(sum -> assertThat(awaitResult(sum)).isEqualTo(7));
         groups.forEach(group -> group.close(Duration.ofSeconds(30)));
     }
 
@@ -73,9 +73,9 @@ class GroupTurnoverTest {
         }
     }
 
-    private static long threads() {
+    private static long countThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith(THREADS))
+                .filter(thread -> thread.getName().startsWith(THREAD_PREFIX))
                 .count();
     }
 }

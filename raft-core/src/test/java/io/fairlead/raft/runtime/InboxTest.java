@@ -25,10 +25,10 @@ class InboxTest {
 
     private static Proposal<String> proposal() {
         Entry entry = Entry.proposal(EntryKind.COMMAND, 1, 1, ByteBuffer.allocate(0));
-        return new Proposal<>(entry, new CompletedByNobody(), 0, 1000);
+        return new Proposal<>(entry, new NoOpCallback(), 0, 1000);
     }
 
-    private static final class CompletedByNobody implements ProposalCallback<String> {
+    private static final class NoOpCallback implements ProposalCallback<String> {
         @Override
         public void onApplied(long index, String result) {}
 
@@ -37,82 +37,82 @@ class InboxTest {
     }
 
     @Test
-    void messages_that_too_many_others_wait_before_are_dropped() {
-        int taken = 0;
+    void messages_are_dropped_when_the_inbox_is_full() {
+        int accepted = 0;
         while (inbox.receive(MESSAGE)) {
-            taken++;
+            accepted++;
         }
-        assertThat(taken).isEqualTo(16_384);
-        inbox.onLookedAt(1);
+        assertThat(accepted).isEqualTo(16_384);
+        inbox.onMessagesProcessed(1);
         assertThat(inbox.receive(MESSAGE)).isTrue();
         assertThat(inbox.receive(MESSAGE)).isFalse();
     }
 
     @Test
-    void a_report_that_nothing_can_follow_from_waits_for_company() {
-        inbox.await(false, false);
+    void progress_report_wakes_the_loop_only_if_the_loop_awaits_it() {
+        inbox.setWakeOnReports(false, false);
         inbox.offerPersisted(REPORT);
         inbox.offerApplied(REPORT);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).isEmpty();
         inbox.receive(MESSAGE);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
 
-        inbox.await(true, false);
+        inbox.setWakeOnReports(true, false);
         inbox.offerApplied(REPORT);
         inbox.offerPersisted(REPORT);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).containsExactly(3, 2);
     }
 
     @Test
-    void proposals_that_would_only_gather_come_with_the_one_that_makes_them_enough() {
-        inbox.expect(2, true);
+    void proposals_wake_the_loop_only_when_the_batch_is_full() {
+        inbox.setWakeOnRequests(2, true);
         inbox.propose(proposal(), false);
         inbox.propose(proposal(), false);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).isEmpty();
 
         inbox.propose(proposal(), false);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
     }
 
     @Test
-    void whoever_waits_for_the_end_of_a_round_comes_with_the_message_that_may_end_it() {
-        inbox.expect(2, false);
+    void deferred_proposals_and_reads_are_delivered_with_the_next_message() {
+        inbox.setWakeOnRequests(2, false);
         inbox.propose(proposal(), false);
-        inbox.read(new ReadFuture(false, () -> {}));
-        worker.pass(1);
+        inbox.offerRead(new ReadFuture(false, () -> {}));
+        worker.advanceTime(1);
         assertThat(steps).isEmpty();
 
         inbox.receive(MESSAGE);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
     }
 
     @Test
-    void what_is_proposed_by_those_who_are_being_answered_comes_when_all_are() {
-        inbox.await(false, false);
+    void proposals_from_callbacks_wake_the_loop_after_the_apply_batch() {
+        inbox.setWakeOnReports(false, false);
         inbox.propose(proposal(), true);
         inbox.propose(proposal(), true);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).isEmpty();
         inbox.offerApplied(REPORT);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
         inbox.offerApplied(REPORT);
-        worker.pass(1);
+        worker.advanceTime(1);
         assertThat(steps).as("no wake-up without new proposals").containsExactly(3);
     }
 
     @Test
-    void many_who_propose_while_they_are_answered_do_not_wait_for_the_others() {
-        for (int i = 0; i < ProposalBatcher.ENOUGH; i++) {
+    void full_batch_of_proposals_from_callbacks_wakes_the_loop_immediately() {
+        for (int i = 0; i < ProposalBatcher.TARGET_BATCH_SIZE; i++) {
             inbox.propose(proposal(), true);
         }
-        worker.pass(1);
-        assertThat(steps).containsExactly(ProposalBatcher.ENOUGH);
+        worker.advanceTime(1);
+        assertThat(steps).containsExactly(ProposalBatcher.TARGET_BATCH_SIZE);
     }
 }

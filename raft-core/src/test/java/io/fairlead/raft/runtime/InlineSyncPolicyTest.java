@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -27,7 +27,7 @@ class InlineSyncPolicyTest {
     private static final String LOOP = "raft-loop";
     private static final String WRITER = "raft-log";
     /** With this election timeout, the paced clock cannot advance enough during a sync to make the disk seem slow. */
-    private static final RaftConfig PATIENT =
+    private static final RaftConfig LONG_ELECTION_TIMEOUT =
             TestCluster.quickConfig().electionTimeout(Duration.ofSeconds(2)).build();
 
     private final MemoryNetwork network = new MemoryNetwork();
@@ -37,14 +37,14 @@ class InlineSyncPolicyTest {
     /** A member's clock and stores, which simulate a given sync duration and record the thread of each sync. */
     private final class WatchedMember implements Clock {
         private final MemoryStores stores = new MemoryStores();
-        private final AtomicLong jumps = new AtomicLong();
+        private final AtomicLong addedNanos = new AtomicLong();
         private volatile boolean hasSyncedOnLoop;
         private volatile long syncNanos;
         private volatile String syncedOn = "";
 
         WatchedMember() {
-            stores.synced = () -> {
-                jumps.addAndGet(syncNanos);
+            stores.afterSync = () -> {
+                addedNanos.addAndGet(syncNanos);
                 String thread = Thread.currentThread().getName();
                 if (thread.equals(LOOP)) {
                     hasSyncedOnLoop = true;
@@ -55,7 +55,7 @@ class InlineSyncPolicyTest {
 
         @Override
         public long nanoTime() {
-            return clock.nanoTime() + jumps.get();
+            return clock.nanoTime() + addedNanos.get();
         }
 
         @Override
@@ -64,7 +64,7 @@ class InlineSyncPolicyTest {
         }
     }
 
-    private RaftGroup<Long> start(long id, WatchedMember member, Membership founders, RaftConfig config) {
+    private RaftGroup<Long> start(long id, WatchedMember member, Membership initialMembers, RaftConfig config) {
         RaftNode node = RaftNode.builder()
                 .clusterId(1)
                 .memberId(id)
@@ -77,7 +77,7 @@ class InlineSyncPolicyTest {
                 .loops(1)
                 .build();
         nodes.add(node);
-        RaftGroup<Long> group = node.openGroup(founders, new Counter());
+        RaftGroup<Long> group = node.openGroup(initialMembers, new Counter());
         node.start();
         return group;
     }
@@ -88,94 +88,96 @@ class InlineSyncPolicyTest {
     }
 
     /** Proposes commands one at a time until a sync runs on the given thread. */
-    private static void writeUntil(RaftGroup<Long> group, WatchedMember member, String thread) {
+    private static void writeUntilSyncedOn(RaftGroup<Long> group, WatchedMember member, String thread) {
         do {
-            get(group.propose(add(1)));
+            awaitResult(group.propose(addCommand(1)));
         } while (!member.syncedOn.equals(thread));
     }
 
     @Test
-    void a_lone_voter_s_loop_waits_for_the_disk_while_that_is_quick() {
+    void sole_voter_syncs_on_the_loop_thread_only_while_the_disk_is_fast() {
         WatchedMember member = new WatchedMember();
-        RaftGroup<Long> group = start(1, member, Membership.of(Member.of(1, "a")), PATIENT);
+        RaftGroup<Long> group = start(1, member, Membership.of(Member.of(1, "a")), LONG_ELECTION_TIMEOUT);
 
-        writeUntil(group, member, LOOP);
+        writeUntilSyncedOn(group, member, LOOP);
 
-        member.syncNanos = PATIENT.electionTimeout().toNanos();
-        get(group.propose(add(1)));
+        member.syncNanos = LONG_ELECTION_TIMEOUT.electionTimeout().toNanos();
+        awaitResult(group.propose(addCommand(1)));
         assertThat(member.syncedOn).as("thread of the first slow sync").isEqualTo(LOOP);
         for (int i = 0; i < 10; i++) {
-            get(group.propose(add(1)));
+            awaitResult(group.propose(addCommand(1)));
             assertThat(member.syncedOn).as("thread of later syncs").isEqualTo(WRITER);
         }
 
         member.syncNanos = 0;
-        writeUntil(group, member, LOOP);
+        writeUntilSyncedOn(group, member, LOOP);
     }
 
     @Test
-    void what_is_large_is_always_the_writer_s() {
+    void large_write_is_synced_on_the_log_writer_thread() {
         WatchedMember member = new WatchedMember();
-        RaftGroup<Long> group = start(1, member, Membership.of(Member.of(1, "a")), PATIENT);
-        writeUntil(group, member, LOOP);
+        RaftGroup<Long> group = start(1, member, Membership.of(Member.of(1, "a")), LONG_ELECTION_TIMEOUT);
+        writeUntilSyncedOn(group, member, LOOP);
         ByteBuffer large = ByteBuffer.allocate(8 << 10).putLong(0, 1);
-        get(group.propose(large));
+        awaitResult(group.propose(large));
         assertThat(member.syncedOn).isEqualTo(WRITER);
     }
 
     @Test
-    void the_loops_of_several_voters_wait_if_they_are_told_to() {
+    void group_with_several_voters_syncs_on_the_loop_thread_if_enabled() {
         assertThat(writeToThreeVoters(true)).allMatch(member -> member.hasSyncedOnLoop);
     }
 
     @Test
-    void the_loops_of_several_voters_do_not_wait_by_default() {
+    void group_with_several_voters_syncs_on_the_log_writer_thread_by_default() {
         assertThat(writeToThreeVoters(false)).noneMatch(member -> member.hasSyncedOnLoop);
     }
 
     private List<WatchedMember> writeToThreeVoters(boolean loopWaits) {
         RaftConfig config =
                 TestCluster.quickConfig().loopWaitsForDisk(loopWaits).build();
-        Membership founders = Membership.of(Member.of(1, "a"), Member.of(2, "b"), Member.of(3, "c"));
+        Membership initialMembers = Membership.of(Member.of(1, "a"), Member.of(2, "b"), Member.of(3, "c"));
         List<WatchedMember> members = new ArrayList<>();
         List<RaftGroup<Long>> groups = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
             members.add(new WatchedMember());
-            groups.add(start(id, members.get((int) id - 1), founders, config));
+            groups.add(start(id, members.get((int) id - 1), initialMembers, config));
         }
         for (int i = 0; i < 300; i++) {
-            get(groups.get(0).propose(add(1)));
+            awaitResult(groups.get(0).propose(addCommand(1)));
         }
-        members.forEach(member -> writeUntil(groups.get(0), member, loopWaits ? LOOP : WRITER));
+        members.forEach(member -> writeUntilSyncedOn(groups.get(0), member, loopWaits ? LOOP : WRITER));
         return members;
     }
 
     @Test
-    void the_loop_of_one_group_at_a_time_waits() {
-        AtomicBoolean somebodyWaits = new AtomicBoolean();
-        InlineSyncPolicy one = quick(somebodyWaits);
-        InlineSyncPolicy other = quick(somebodyWaits);
-        assertThat(one.begin(batch(null))).isTrue();
-        assertThat(other.begin(batch(null))).isFalse();
-        one.end();
-        assertThat(other.begin(batch(null))).isTrue();
+    void only_one_group_at_a_time_may_sync_inline() {
+        AtomicBoolean inlineSyncActive = new AtomicBoolean();
+        InlineSyncPolicy first = policyWithFastDisk(inlineSyncActive);
+        InlineSyncPolicy second = policyWithFastDisk(inlineSyncActive);
+        assertThat(first.tryAcquire(batch(null))).isTrue();
+        assertThat(second.tryAcquire(batch(null))).isFalse();
+        first.release();
+        assertThat(second.tryAcquire(batch(null))).isTrue();
     }
 
     @Test
-    void nobody_waits_for_what_takes_files_away_nor_with_a_segment_to_be_made() {
-        InlineSyncPolicy waits = quick(new AtomicBoolean());
-        assertThat(waits.begin(batch(new EntryId(3, 7)))).isFalse();
-        waits.onSynced(0, true);
-        assertThat(waits.begin(batch(null))).isFalse();
+    void inline_sync_is_denied_for_a_log_reset_or_without_a_preallocated_segment() {
+        InlineSyncPolicy policy = policyWithFastDisk(new AtomicBoolean());
+        assertThat(policy.tryAcquire(batch(new EntryId(3, 7)))).isFalse();
+        policy.onSynced(0, true);
+        assertThat(policy.tryAcquire(batch(null))).isFalse();
     }
 
-    private static InlineSyncPolicy quick(AtomicBoolean somebodyWaits) {
-        InlineSyncPolicy waits = new InlineSyncPolicy(somebodyWaits, 150_000_000);
-        assertThat(waits.begin(batch(null))).as("before any sync is measured").isFalse();
+    private static InlineSyncPolicy policyWithFastDisk(AtomicBoolean inlineSyncActive) {
+        InlineSyncPolicy policy = new InlineSyncPolicy(inlineSyncActive, 150_000_000);
+        assertThat(policy.tryAcquire(batch(null)))
+                .as("before any sync is measured")
+                .isFalse();
         for (int i = 0; i < 20; i++) {
-            waits.onSynced(100_000, false);
+            policy.onSynced(100_000, false);
         }
-        return waits;
+        return policy;
     }
 
     private static PersistBatch batch(@Nullable EntryId reset) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a follower whose state machine falls behind, and then applies many committed entries as one batch. */
 class LaggingApplierTest {
-    private final SteppedCluster cluster =
-            SteppedCluster.ofThree(settings -> settings.retainedEntries(0).retainedBytes(1));
+    private final SteppedCluster cluster = SteppedCluster.startThreeMembers(
+            settings -> settings.retainedEntries(0).retainedBytes(1));
     private final SteppedNode leader = cluster.node(1);
     private final SteppedNode lagging = cluster.node(2);
 
@@ -33,18 +33,18 @@ class LaggingApplierTest {
     }
 
     private void awaitCommitOnFollower() {
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         assertThat(lagging.status().commitIndex()).isEqualTo(leader.status().lastIndex());
     }
 
     private void applyBacklog() {
         awaitCommitOnFollower();
         lagging.resume(SteppedNode.APPLIER);
-        cluster.settle();
+        cluster.runDueTasks();
     }
 
     private Configuration replaceLearner(long id) {
-        return cluster.get(leader.group()
+        return cluster.awaitResult(leader.group()
                 .changeMembership(
                         new Membership(cluster.initial.voters(), List.of(Member.of(id, "member-" + id))), -1));
     }
@@ -52,7 +52,7 @@ class LaggingApplierTest {
     /** Proposes a value on the lagging member, with a callback that records the result by index and then throws. */
     private void proposeWithThrowingCallback(long value, Map<Long, Long> results) {
         RaftGroup<Long> group = lagging.group();
-        group.propose(group.newProposal(TestCluster.add(value)), new RaftGroup.ProposalCallback<Long>() {
+        group.propose(group.newProposal(TestCluster.addCommand(value)), new RaftGroup.ProposalCallback<Long>() {
             @Override
             public void onApplied(long index, Long result) {
                 results.put(index, result);
@@ -92,7 +92,7 @@ class LaggingApplierTest {
 
         applyBacklog();
 
-        assertThat(results.stream().map(cluster::get).toList()).isEqualTo(ValueList.range(1, count));
+        assertThat(results.stream().map(cluster::awaitResult).toList()).isEqualTo(ValueList.range(1, count));
         assertThat(lagging.values()).isEqualTo(ValueList.range(1, count));
     }
 
@@ -118,10 +118,10 @@ class LaggingApplierTest {
     void snapshot_has_the_last_configuration_and_term_of_a_batch() {
         replaceLearner(4);
         Configuration last = replaceLearner(5);
-        cluster.get(leader.group().transferLeadership(3));
+        cluster.awaitResult(leader.group().transferLeadership(3));
         applyBacklog();
 
-        cluster.get(lagging.group().takeSnapshot());
+        cluster.awaitResult(lagging.group().takeSnapshot());
 
         SnapshotMeta snapshot = lagging.snapshotStore().latest().orElseThrow();
         assertThat(snapshot.configuration()).isEqualTo(last);
@@ -151,7 +151,7 @@ class LaggingApplierTest {
     void plain_read_in_a_batch_with_executor_reads_still_waits_for_the_applier() {
         CompletionStage<Long> onExecutor = lagging.group().readBarrier(Consistency.LINEARIZABLE, Runnable::run);
         CompletionStage<Long> plain = lagging.group().readBarrier(Consistency.LINEARIZABLE);
-        cluster.settle();
+        cluster.runDueTasks();
         assertThat(plain).isNotDone();
 
         applyBacklog();
@@ -166,18 +166,18 @@ class LaggingApplierTest {
         awaitCommitOnFollower();
         cluster.isolate(2);
         cluster.write(1, 3, 5);
-        cluster.get(leader.group().takeSnapshot());
-        cluster.pass(Duration.ofSeconds(4));
+        cluster.awaitResult(leader.group().takeSnapshot());
+        cluster.advanceTime(Duration.ofSeconds(4));
         cluster.heal();
         cluster.await("the download", () -> lagging.snapshotStore().latest().isPresent());
         CompletionStage<List<Long>> read = lagging.group()
                 .readBarrier(Consistency.LINEARIZABLE, Runnable::run)
                 .thenApply(index -> lagging.values());
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         assertThat(read).isNotDone();
 
         lagging.resume(SteppedNode.APPLIER);
 
-        assertThat(cluster.get(read)).isEqualTo(ValueList.range(1, 5));
+        assertThat(cluster.awaitResult(read)).isEqualTo(ValueList.range(1, 5));
     }
 }

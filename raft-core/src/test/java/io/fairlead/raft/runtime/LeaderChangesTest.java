@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Consistency;
@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 class LeaderChangesTest {
     private static final int CLIENTS = 24;
 
-    private final AtomicBoolean enough = new AtomicBoolean();
+    private final AtomicBoolean stopRequested = new AtomicBoolean();
     private final AtomicLong applied = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
-    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong rejected = new AtomicLong();
     private final CountDownLatch ended = new CountDownLatch(CLIENTS);
 
     /** A client that proposes one command after another through the same member. */
@@ -34,34 +34,34 @@ class LeaderChangesTest {
             this.group = group;
         }
 
-        void next() {
-            if (enough.get()) {
+        void proposeNext() {
+            if (stopRequested.get()) {
                 ended.countDown();
             } else {
-                group.propose(group.newProposal(add(1)), this);
+                group.propose(group.newProposal(addCommand(1)), this);
             }
         }
 
         @Override
         public void onApplied(long index, Long result) {
             applied.incrementAndGet();
-            next();
+            proposeNext();
         }
 
         @Override
         public void onFailed(RaftException failure) {
-            (failure.effect() == Effect.NONE ? refused : unknown).incrementAndGet();
-            next();
+            (failure.effect() == Effect.NONE ? rejected : unknown).incrementAndGet();
+            proposeNext();
         }
     }
 
     @Test
-    void no_proposal_is_applied_twice_or_lost_while_leaders_come_and_go() throws InterruptedException {
+    void no_proposal_is_applied_twice_or_lost_across_leader_changes() throws InterruptedException {
         try (TestCluster cluster =
-                TestCluster.started(3, TestCluster.quickConfig().build())) {
+                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
             cluster.leader();
             for (int i = 0; i < CLIENTS; i++) {
-                new Client(cluster.group(1 + i % 3)).next();
+                new Client(cluster.group(1 + i % 3)).proposeNext();
             }
             for (int change = 0; change < 8; change++) {
                 long leader = cluster.leader();
@@ -69,8 +69,8 @@ class LeaderChangesTest {
                 long before = applied.get();
                 if (change % 2 == 1) {
                     // The transfer may fail. In that case, isolating the leader below forces the change.
-                    boolean ended =
-                            get(cluster.group(leader).transferLeadership(0).handle((done, failure) -> true));
+                    boolean ended = awaitResult(
+                            cluster.group(leader).transferLeadership(0).handle((done, failure) -> true));
                     assertThat(ended).isTrue();
                 }
                 if (cluster.leader()
@@ -78,19 +78,20 @@ class LeaderChangesTest {
                         // noticing.
                         == leader) {
                     cluster.network.isolate(leader);
-                    cluster.leaderAfter(term);
+                    cluster.awaitLeaderAfterTerm(term);
                     cluster.network.heal(leader);
                 }
                 cluster.await(() -> applied.get() > before + 100);
             }
-            enough.set(true);
+            stopRequested.set(true);
             ended.await();
             for (long reader = 1; reader <= 3; reader++) {
                 long id = reader;
-                long count = get(cluster.group(id).read(Consistency.LINEARIZABLE, () -> cluster.counter(id).count));
+                long count =
+                        awaitResult(cluster.group(id).read(Consistency.LINEARIZABLE, () -> cluster.counter(id).count));
                 assertThat(count).isBetween(applied.get(), applied.get() + unknown.get());
             }
-            assertThat(refused.get())
+            assertThat(rejected.get())
                     .as("proposals that were rejected instead of retried")
                     .isZero();
             assertThat(unknown.get()).as("proposals of unknown outcome").isZero();
@@ -98,12 +99,13 @@ class LeaderChangesTest {
     }
 
     /** A proposal callback that the test can cancel. It completes with the proposal's failure. */
-    private static final class GivenUp extends CompletableFuture<RaftException> implements ProposalCallback<Long> {
-        private volatile boolean hasGivenUp;
+    private static final class CancelableCallback extends CompletableFuture<RaftException>
+            implements ProposalCallback<Long> {
+        private volatile boolean isCanceled;
 
         @Override
         public boolean hasGivenUp() {
-            return hasGivenUp;
+            return isCanceled;
         }
 
         @Override
@@ -118,23 +120,23 @@ class LeaderChangesTest {
     }
 
     @Test
-    void what_was_given_up_while_nobody_led_is_not_proposed_to_the_next_leader() {
+    void proposal_canceled_without_a_leader_is_not_sent_to_the_next_leader() {
         try (TestCluster cluster =
-                TestCluster.started(3, TestCluster.quickConfig().build())) {
+                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
             cluster.leader();
             long member = cluster.follower();
             RaftGroup<Long> group = cluster.group(member);
             cluster.network.isolate(member);
             cluster.await(() -> group.status().leader() == 0);
-            GivenUp unwanted = new GivenUp();
-            group.propose(group.newProposal(add(1)), unwanted);
-            CompletionStage<Long> wanted = group.propose(add(10));
+            CancelableCallback canceled = new CancelableCallback();
+            group.propose(group.newProposal(addCommand(1)), canceled);
+            CompletionStage<Long> active = group.propose(addCommand(10));
 
-            unwanted.hasGivenUp = true;
+            canceled.isCanceled = true;
             cluster.network.heal(member);
 
-            assertThat(get(wanted)).isEqualTo(10);
-            assertThat(get(unwanted).effect()).isEqualTo(Effect.NONE);
+            assertThat(awaitResult(active)).isEqualTo(10);
+            assertThat(awaitResult(canceled).effect()).isEqualTo(Effect.NONE);
         }
     }
 }

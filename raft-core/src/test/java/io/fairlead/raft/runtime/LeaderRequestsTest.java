@@ -1,6 +1,6 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -33,51 +33,55 @@ class LeaderRequestsTest {
         return StandardCharsets.UTF_8.decode(bytes).toString();
     }
 
-    private static CompletionStage<ByteBuffer> never(ByteBuffer question) {
+    private static CompletionStage<ByteBuffer> neverRespond(ByteBuffer request) {
         return new CompletableFuture<>();
     }
 
     /** Registers a handler on every member that passes a read barrier and then responds with the member's ID. */
-    private static void answerAll(TestCluster cluster) {
-        cluster.running.forEach((id, each) -> each.group().answerAsLeader(question -> {
-            String asked = text(question);
-            return each.group().readBarrier(Consistency.LINEARIZABLE).thenApply(index -> bytes(asked + " says " + id));
+    private static void registerHandlers(TestCluster cluster) {
+        cluster.running.forEach((id, each) -> each.group().answerAsLeader(request -> {
+            String requestText = text(request);
+            return each.group()
+                    .readBarrier(Consistency.LINEARIZABLE)
+                    .thenApply(index -> bytes(requestText + " says " + id));
         }));
     }
 
     /** Waits until {@code member} knows the current leader, and returns its group. */
-    private static RaftGroup<Long> informed(TestCluster cluster, long member) {
+    private static RaftGroup<Long> awaitLeaderKnown(TestCluster cluster, long member) {
         long leader = cluster.leader();
         cluster.await(() -> cluster.group(member).status().leader() == leader);
         return cluster.group(member);
     }
 
-    private static <X extends RaftException> X failure(Class<X> type, CompletionStage<ByteBuffer> answer) {
-        return assertThatExceptionOfType(type).isThrownBy(() -> get(answer)).actual();
+    private static <X extends RaftException> X awaitFailure(Class<X> type, CompletionStage<ByteBuffer> response) {
+        return assertThatExceptionOfType(type)
+                .isThrownBy(() -> awaitResult(response))
+                .actual();
     }
 
     @Test
-    void the_leader_answers_every_member_and_itself() {
-        try (TestCluster cluster = TestCluster.started(3, CONFIG)) {
-            answerAll(cluster);
+    void leader_responds_to_requests_from_all_members_including_itself() {
+        try (TestCluster cluster = TestCluster.startCluster(3, CONFIG)) {
+            registerHandlers(cluster);
             long leader = cluster.leader();
-            List<CompletionStage<ByteBuffer>> answers = new ArrayList<>();
+            List<CompletionStage<ByteBuffer>> responses = new ArrayList<>();
             for (int i = 0; i < 3_000; i++) {
-                answers.add(informed(cluster, 1 + i % 3).askLeader(bytes("q" + i)));
+                responses.add(awaitLeaderKnown(cluster, 1 + i % 3).askLeader(bytes("q" + i)));
             }
             for (int i = 0; i < 3_000; i++) {
-                assertThat(text(get(answers.get(i)))).isEqualTo("q" + i + " says " + leader);
+                assertThat(text(awaitResult(responses.get(i)))).isEqualTo("q" + i + " says " + leader);
             }
         }
     }
 
     @Test
-    void without_a_leader_the_refusal_comes_at_once() {
+    void request_is_rejected_immediately_without_a_leader() {
         try (TestCluster cluster = new TestCluster(3, CONFIG)) {
             cluster.start(1);
 
             NotAcceptedException refused =
-                    failure(NotAcceptedException.class, cluster.group(1).askLeader(bytes("?")));
+                    awaitFailure(NotAcceptedException.class, cluster.group(1).askLeader(bytes("?")));
 
             assertThat(refused.reason()).isEqualTo(Refusal.NOT_LEADER);
             assertThat(refused.leader()).isZero();
@@ -85,107 +89,108 @@ class LeaderRequestsTest {
     }
 
     @Test
-    void a_leader_without_an_answerer_refuses() {
-        try (TestCluster cluster = TestCluster.started(3, CONFIG)) {
+    void leader_without_a_handler_rejects_requests() {
+        try (TestCluster cluster = TestCluster.startCluster(3, CONFIG)) {
             for (long id = 1; id <= 3; id++) {
-                assertThat(failure(
+                assertThat(awaitFailure(
                                 NotAcceptedException.class,
-                                informed(cluster, id).askLeader(bytes("?"))))
+                                awaitLeaderKnown(cluster, id).askLeader(bytes("?"))))
                         .hasMessageContaining("it has not registered a handler with answerAsLeader yet");
             }
         }
     }
 
     @Test
-    void what_the_answerer_fails_with_reaches_the_member_that_asked() {
-        try (TestCluster cluster = TestCluster.started(3, CONFIG)) {
+    void handler_failure_is_returned_to_the_requesting_member() {
+        try (TestCluster cluster = TestCluster.startCluster(3, CONFIG)) {
             RaftGroup<Long> leader = cluster.group(cluster.leader());
-            RaftGroup<Long> follower = informed(cluster, cluster.follower());
+            RaftGroup<Long> follower = awaitLeaderKnown(cluster, cluster.follower());
 
-            leader.answerAsLeader(question -> {
+            leader.answerAsLeader(request -> {
                 throw new IllegalStateException("no such lease");
             });
-            assertThat(failure(OutcomeUnknownException.class, follower.askLeader(bytes("?"))))
+            assertThat(awaitFailure(OutcomeUnknownException.class, follower.askLeader(bytes("?"))))
                     .hasMessageContaining("no such lease");
 
-            leader.answerAsLeader(question -> CompletableFuture.failedFuture(
+            leader.answerAsLeader(request -> CompletableFuture.failedFuture(
                     new NotAcceptedException(Refusal.OVERLOADED, leader.memberId(), "too many leases")));
-            assertThat(failure(NotAcceptedException.class, follower.askLeader(bytes("?"))))
+            assertThat(awaitFailure(NotAcceptedException.class, follower.askLeader(bytes("?"))))
                     .hasMessageContaining("too many leases")
                     .extracting(NotAcceptedException::reason)
                     .isEqualTo(Refusal.OVERLOADED);
 
-            leader.answerAsLeader(question ->
+            leader.answerAsLeader(request ->
                     CompletableFuture.completedFuture(ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES + 1)));
-            assertThat(failure(OutcomeUnknownException.class, leader.askLeader(bytes("?"))))
+            assertThat(awaitFailure(OutcomeUnknownException.class, leader.askLeader(bytes("?"))))
                     .hasMessageContaining("65537 bytes");
         }
     }
 
     @Test
-    void a_question_without_an_answer_fails_when_its_time_is_over() {
+    void request_without_a_response_times_out() {
         RaftConfig config =
                 TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(2)).build();
-        try (TestCluster cluster = TestCluster.started(3, config)) {
-            cluster.group(cluster.leader()).answerAsLeader(LeaderRequestsTest::never);
+        try (TestCluster cluster = TestCluster.startCluster(3, config)) {
+            cluster.group(cluster.leader()).answerAsLeader(LeaderRequestsTest::neverRespond);
             for (long id = 1; id <= 3; id++) {
-                assertThat(failure(
+                assertThat(awaitFailure(
                                 OutcomeUnknownException.class,
-                                informed(cluster, id).askLeader(bytes("?"))))
+                                awaitLeaderKnown(cluster, id).askLeader(bytes("?"))))
                         .hasMessageContaining("in time");
             }
         }
     }
 
     @Test
-    void questions_under_way_fail_when_the_leader_changes_and_when_the_group_stops() {
+    void requests_in_flight_fail_when_the_leader_changes_or_the_group_stops() {
         RaftConfig config =
                 TestCluster.quickConfig().requestTimeout(Duration.ofHours(1)).build();
-        try (TestCluster cluster = TestCluster.started(3, config)) {
+        try (TestCluster cluster = TestCluster.startCluster(3, config)) {
             long leader = cluster.leader();
             long term = cluster.group(leader).status().term();
-            cluster.running.values().forEach(each -> each.group().answerAsLeader(LeaderRequestsTest::never));
+            cluster.running.values().forEach(each -> each.group().answerAsLeader(LeaderRequestsTest::neverRespond));
             long follower = cluster.follower();
-            CompletionStage<ByteBuffer> first = informed(cluster, follower).askLeader(bytes("?"));
+            CompletionStage<ByteBuffer> first =
+                    awaitLeaderKnown(cluster, follower).askLeader(bytes("?"));
 
             cluster.network.isolate(leader);
-            assertThat(failure(OutcomeUnknownException.class, first)).hasMessageContaining("leader changed");
+            assertThat(awaitFailure(OutcomeUnknownException.class, first)).hasMessageContaining("leader changed");
 
-            cluster.leaderAfter(term);
+            cluster.awaitLeaderAfterTerm(term);
             cluster.await(() -> cluster.group(follower).status().leader() != 0);
             CompletionStage<ByteBuffer> second = cluster.group(follower).askLeader(bytes("?"));
             cluster.group(follower).close(Duration.ZERO);
-            assertThat(failure(GroupStoppedException.class, second)).hasMessageContaining("has stopped");
+            assertThat(awaitFailure(GroupStoppedException.class, second)).hasMessageContaining("has stopped");
         }
     }
 
     @Test
-    void questions_are_bounded_in_size_and_together() {
-        try (TestCluster cluster = TestCluster.started(1, CONFIG)) {
+    void requests_above_the_single_or_total_size_limit_are_rejected() {
+        try (TestCluster cluster = TestCluster.startCluster(1, CONFIG)) {
             RaftGroup<Long> group = cluster.group(cluster.leader());
-            CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
-            group.answerAsLeader(question -> answer);
+            CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+            group.answerAsLeader(request -> response);
 
-            assertThat(failure(
+            assertThat(awaitFailure(
                                     NotAcceptedException.class,
                                     group.askLeader(ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES + 1)))
                             .reason())
                     .isEqualTo(Refusal.TOO_LARGE);
 
             ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES);
-            List<CompletionStage<ByteBuffer>> asked = new ArrayList<>();
+            List<CompletionStage<ByteBuffer>> pending = new ArrayList<>();
             for (int i = 0; i < 63; i++) {
-                asked.add(group.askLeader(largest));
+                pending.add(group.askLeader(largest));
             }
-            assertThat(failure(NotAcceptedException.class, group.askLeader(largest))
+            assertThat(awaitFailure(NotAcceptedException.class, group.askLeader(largest))
                             .reason())
                     .isEqualTo(Refusal.OVERLOADED);
 
-            answer.complete(bytes("done"));
-            for (CompletionStage<ByteBuffer> each : asked) {
-                assertThat(text(get(each))).isEqualTo("done");
+            response.complete(bytes("done"));
+            for (CompletionStage<ByteBuffer> each : pending) {
+                assertThat(text(awaitResult(each))).isEqualTo("done");
             }
-            assertThat(text(get(group.askLeader(largest)))).isEqualTo("done");
+            assertThat(text(awaitResult(group.askLeader(largest)))).isEqualTo("done");
         }
     }
 }

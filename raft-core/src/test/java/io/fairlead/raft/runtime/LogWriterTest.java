@@ -3,7 +3,7 @@ package io.fairlead.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.core.PersistBatch;
-import io.fairlead.raft.core.Restored.ConfigurationAt;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.Stores;
@@ -29,22 +29,22 @@ class LogWriterTest {
             new InlineSyncPolicy(new AtomicBoolean(), 1_000_000),
             1 << 20,
             persisted::add,
-            (what, cause) -> failures.add(cause),
+            (description, cause) -> failures.add(cause),
             worker,
             event -> {},
-            new LogWriter.Notes() {
+            new LogWriter.MetadataStore() {
                 @Override
-                public void forgetLosses() {}
+                public void clearRepairMarkers() {}
 
                 @Override
-                public void holds(ConfigurationAt newest) {}
+                public void recordNewestConfiguration(ConfigurationAt newest) {}
             },
             true);
 
     private void write(long number, long term) {
         writer.offer(
                 new PersistBatch(number, null, 0, List.of(), new HardState(term, 0, 0), false, true, List.of()), false);
-        worker.pass(0);
+        worker.advanceTime(0);
     }
 
     /** A later sync can succeed although the operating system has dropped the data of the failed one. */

@@ -1,6 +1,6 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -27,25 +27,28 @@ class ManyGroupsTest {
     private static final int PAIRS = MEMBERS * (MEMBERS - 1);
 
     /** This name prefix distinguishes the test's threads from those of other tests in the same JVM. */
-    private static final String THREADS = "many-groups-";
+    private static final String THREAD_PREFIX = "many-groups-";
 
     private final MemoryNetwork network = new MemoryNetwork();
     private final List<RaftNode> nodes = new ArrayList<>();
     private final List<List<RaftGroup<Long>>> groups = new ArrayList<>();
 
     @Test
-    void a_thousand_groups_elect_write_rest_and_fail_over_on_few_threads() {
+    void thousand_groups_elect_write_quiesce_and_fail_over_on_few_threads() {
         for (int id = 1; id <= MEMBERS; id++) {
             start(id);
         }
-        assertThat(sums(0)).hasSize(GROUPS).containsOnly(1L);
-        assertThat(threads()).isLessThanOrEqualTo(MEMBERS * THREADS_PER_NODE);
+        assertThat(incrementAllGroups(0)).hasSize(GROUPS).containsOnly(1L);
+        assertThat(countThreads()).isLessThanOrEqualTo(MEMBERS * THREADS_PER_NODE);
 
-        awaitRest();
+        awaitQuiescence();
         network.isolate(1);
-        assertThat(sums(1)).as("without the first node").hasSize(GROUPS).containsOnly(2L);
-        assertThat(sums(2)).hasSize(GROUPS).containsOnly(3L);
-        assertThat(threads()).isLessThanOrEqualTo(MEMBERS * THREADS_PER_NODE);
+        assertThat(incrementAllGroups(1))
+                .as("without the first node")
+                .hasSize(GROUPS)
+                .containsOnly(2L);
+        assertThat(incrementAllGroups(2)).hasSize(GROUPS).containsOnly(3L);
+        assertThat(countThreads()).isLessThanOrEqualTo(MEMBERS * THREADS_PER_NODE);
     }
 
     private void start(int id) {
@@ -62,7 +65,7 @@ class ManyGroupsTest {
                         .shutdownPatience(Duration.ofSeconds(10))
                         .idleGroupsGoQuiet(true)
                         .build())
-                .workers(new ThreadWorkers(THREADS))
+                .workers(new ThreadWorkers(THREAD_PREFIX))
                 .loops(2)
                 .build();
         nodes.add(node);
@@ -76,31 +79,31 @@ class ManyGroupsTest {
     }
 
     /** Increments the counter of every group through one node, and returns the new values. */
-    private List<Long> sums(int node) {
+    private List<Long> incrementAllGroups(int node) {
         List<CompletionStage<Long>> results = new ArrayList<>();
-        groups.get(node).forEach(group -> results.add(group.propose(add(1))));
+        groups.get(node).forEach(group -> results.add(group.propose(addCommand(1))));
         List<Long> sums = new ArrayList<>();
         results.forEach(result -> sums.add(result.toCompletableFuture().join()));
         return sums;
     }
 
     /** Waits until only node heartbeats, and no group messages, have been sent for 5 heartbeat intervals. */
-    private void awaitRest() {
+    private void awaitQuiescence() {
         long frames = -1;
-        long signs = 0;
-        while (network.signsOfLife() - signs < 5 * PAIRS) {
-            if (network.framesOfGroups() != frames) {
-                frames = network.framesOfGroups();
-                signs = network.signsOfLife();
+        long heartbeats = 0;
+        while (network.nodeHeartbeatFrames() - heartbeats < 5 * PAIRS) {
+            if (network.groupFrames() != frames) {
+                frames = network.groupFrames();
+                heartbeats = network.nodeHeartbeatFrames();
             }
             TestCluster.failIfInterrupted();
             LockSupport.parkNanos(1_000_000);
         }
     }
 
-    private static long threads() {
+    private static long countThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith(THREADS))
+                .filter(thread -> thread.getName().startsWith(THREAD_PREFIX))
                 .count();
     }
 
@@ -108,7 +111,7 @@ class ManyGroupsTest {
     void close() {
         List<CompletableFuture<Void>> closing = new ArrayList<>();
         nodes.forEach(node -> closing.add(node.beginClose(Duration.ZERO)));
-        closing.forEach(TestCluster::get);
+        closing.forEach(TestCluster::awaitResult);
         nodes.forEach(RaftNode::close);
     }
 }

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries messages between nodes of one JVM, on the sender's thread. <b>Threads:</b> any. */
 final class MemoryNetwork {
-    private final Map<Long, Port> ports = new ConcurrentHashMap<>();
+    private final Map<Long, MemoryTransport> ports = new ConcurrentHashMap<>();
     private final Set<Long> isolated = ConcurrentHashMap.newKeySet();
-    private final Set<Long> mute = ConcurrentHashMap.newKeySet();
-    private final LongAdder signsOfLife = new LongAdder();
-    private final LongAdder framesOfGroups = new LongAdder();
+    private final Set<Long> failingSenders = ConcurrentHashMap.newKeySet();
+    private final LongAdder nodeHeartbeatFrames = new LongAdder();
+    private final LongAdder groupFrames = new LongAdder();
 
     /** Returns a new transport for a member. When started, it replaces the member's previous one. */
     Transport transport(long memberId) {
-        return new Port(memberId);
+        return new MemoryTransport(memberId);
     }
 
     /** Drops all messages to and from a member. */
@@ -32,35 +32,35 @@ final class MemoryNetwork {
 
     void heal(long memberId) {
         isolated.remove(memberId);
-        mute.remove(memberId);
+        failingSenders.remove(memberId);
     }
 
     /** Makes all sends of a member fail, and reports each message to the member as not sent. */
-    void mute(long memberId) {
-        mute.add(memberId);
+    void failSendsFrom(long memberId) {
+        failingSenders.add(memberId);
     }
 
     /** Returns the number of frames that contained only a node heartbeat. */
-    long signsOfLife() {
-        return signsOfLife.sum();
+    long nodeHeartbeatFrames() {
+        return nodeHeartbeatFrames.sum();
     }
 
     /** Returns the number of frames that contained messages of groups. */
-    long framesOfGroups() {
-        return framesOfGroups.sum();
+    long groupFrames() {
+        return groupFrames.sum();
     }
 
-    private void count(RaftMessage message) {
-        boolean sign =
+    private void countFrame(RaftMessage message) {
+        boolean isNodeHeartbeat =
                 message instanceof HeartbeatBundle bundle && bundle.parts().isEmpty();
-        (sign ? signsOfLife : framesOfGroups).increment();
+        (isNodeHeartbeat ? nodeHeartbeatFrames : groupFrames).increment();
     }
 
-    private final class Port implements Transport {
+    private final class MemoryTransport implements Transport {
         private final long memberId;
         private volatile @Nullable Receiver receiver;
 
-        Port(long memberId) {
+        MemoryTransport(long memberId) {
             this.memberId = memberId;
         }
 
@@ -78,19 +78,19 @@ final class MemoryNetwork {
 
         @Override
         public void send(long groupId, RaftMessage message) {
-            count(message);
-            Receiver here = receiver;
-            if (mute.contains(memberId) && here != null) {
-                here.onNotSent(groupId, message);
+            countFrame(message);
+            Receiver localReceiver = receiver;
+            if (failingSenders.contains(memberId) && localReceiver != null) {
+                localReceiver.onNotSent(groupId, message);
                 return;
             }
-            Port target = ports.get(message.to());
+            MemoryTransport target = ports.get(message.to());
             if (target == null || isolated.contains(memberId) || isolated.contains(message.to())) {
                 return;
             }
-            Receiver there = target.receiver;
-            if (there != null) {
-                there.onMessage(groupId, copied(message));
+            Receiver remoteReceiver = target.receiver;
+            if (remoteReceiver != null) {
+                remoteReceiver.onMessage(groupId, copyForDelivery(message));
             }
         }
 
@@ -102,7 +102,7 @@ final class MemoryNetwork {
     }
 
     /** Copies forwarded proposals, because the leader sets their term and index in place. */
-    private static RaftMessage copied(RaftMessage message) {
+    private static RaftMessage copyForDelivery(RaftMessage message) {
         if (!(message instanceof ForwardProposals forward)) {
             return message;
         }
@@ -112,10 +112,10 @@ final class MemoryNetwork {
                 forward.leaderTerm(),
                 forward.life(),
                 forward.number(),
-                forward.proposals().stream().map(MemoryNetwork::copied).toList());
+                forward.proposals().stream().map(MemoryNetwork::copyForDelivery).toList());
     }
 
-    private static Entry copied(Entry entry) {
+    private static Entry copyForDelivery(Entry entry) {
         ByteBuffer bytes = ByteBuffer.allocate(entry.encodedLength());
         entry.copyTo(bytes);
         return Entry.decode(bytes.array(), 0, bytes.capacity());

@@ -31,7 +31,7 @@ final class MemoryStores implements Stores {
     private final Map<String, Snapshots> snapshots = new ConcurrentHashMap<>();
     volatile boolean failSyncs;
     /** Runs after each log sync, on the thread that synced. */
-    volatile Runnable synced = () -> {};
+    volatile Runnable afterSync = () -> {};
 
     @Override
     public LogStore openLog(Disk disk, String directory, LogSettings settings) {
@@ -95,7 +95,7 @@ final class MemoryStores implements Stores {
             if (failSyncs) {
                 throw new IOException("the disk is gone");
             }
-            synced.run();
+            afterSync.run();
         }
 
         @Override

@@ -17,78 +17,79 @@ import org.junit.jupiter.api.Test;
 class ObsoleteSnapshotsTest {
     private final SnapshotStore store = new MemoryStores().openSnapshots(new MemoryDisk(), "snapshot");
     private final VirtualWorker slowWriter = new VirtualWorker();
-    private final Snapshots snapshots = new Snapshots(
-            1, store, 100, new SplitMix(1), task -> {}, slowWriter, slowWriter, slowWriter, new Unheard());
+    private final Snapshotter snapshots = new Snapshotter(
+            1, store, 100, new SplitMix(1), task -> {}, slowWriter, slowWriter, slowWriter, new NoOpListener());
 
     @Test
     void older_snapshots_are_deleted() throws IOException {
-        SnapshotMeta older = stored(10);
-        snapshots.onWritten(stored(20), 20, 0);
+        SnapshotMeta older = storeSnapshot(10);
+        snapshots.onWritten(storeSnapshot(20), 20, 0);
 
-        tidyUp();
+        deleteObsoleteSnapshots();
 
-        assertThat(isThere(older)).isFalse();
+        assertThat(isStored(older)).isFalse();
     }
 
     @Test
-    void a_snapshot_that_was_begun_before_another_was_installed_does_not_take_its_place() throws IOException {
-        SnapshotMeta installed = stored(50);
+    void older_snapshot_that_finishes_late_does_not_replace_an_installed_one() throws IOException {
+        SnapshotMeta installed = storeSnapshot(50);
         snapshots.onInstalled(installed);
 
-        snapshots.onWritten(stored(20), 50, 0);
-        tidyUp();
+        snapshots.onWritten(storeSnapshot(20), 50, 0);
+        deleteObsoleteSnapshots();
 
         assertThat(snapshots.latest()).isEqualTo(installed);
-        assertThat(isThere(installed)).isTrue();
+        assertThat(isStored(installed)).isTrue();
     }
 
     @Test
-    void a_deletion_that_is_late_leaves_what_was_fetched_meanwhile() throws IOException {
-        snapshots.onWritten(stored(20), 20, 0);
+    void delayed_deletion_keeps_a_snapshot_that_was_fetched_in_the_meantime() throws IOException {
+        snapshots.onWritten(storeSnapshot(20), 20, 0);
         snapshots.deleteObsolete();
 
-        snapshots.callOffDeletion().run();
-        SnapshotMeta fetched = stored(50);
-        slowWriter.pass(1);
+        snapshots.cancelDeletions().run();
+        SnapshotMeta fetched = storeSnapshot(50);
+        slowWriter.advanceTime(1);
 
-        assertThat(isThere(fetched)).isTrue();
+        assertThat(isStored(fetched)).isTrue();
     }
 
     @Test
     void nothing_is_deleted_while_a_snapshot_is_being_taken() throws IOException {
-        SnapshotMeta older = stored(10);
-        snapshots.onWritten(stored(20), 20, 0);
-        snapshots.need(30, 30);
+        SnapshotMeta older = storeSnapshot(10);
+        snapshots.onWritten(storeSnapshot(20), 20, 0);
+        snapshots.requestForFollower(30, 30);
 
-        tidyUp();
+        deleteObsoleteSnapshots();
 
-        assertThat(isThere(older)).isTrue();
+        assertThat(isStored(older)).isTrue();
     }
 
-    private void tidyUp() {
+    private void deleteObsoleteSnapshots() {
         snapshots.deleteObsolete();
-        slowWriter.pass(1);
+        slowWriter.advanceTime(1);
     }
 
-    private SnapshotMeta stored(long index) throws IOException {
-        Configuration alone = Configuration.ofVoters(List.of(Member.of(1, "one")));
-        try (SnapshotStore.Draft draft = store.create(new SnapshotMeta(index, new EntryId(1, index), alone, 1, 0, 0))) {
+    private SnapshotMeta storeSnapshot(long index) throws IOException {
+        Configuration singleVoter = Configuration.ofVoters(List.of(Member.of(1, "one")));
+        try (SnapshotStore.Draft draft =
+                store.create(new SnapshotMeta(index, new EntryId(1, index), singleVoter, 1, 0, 0))) {
             return draft.publish();
         }
     }
 
-    private boolean isThere(SnapshotMeta snapshot) throws IOException {
+    private boolean isStored(SnapshotMeta snapshot) throws IOException {
         return store.read(snapshot.id(), 0, ByteBuffer.allocate(0));
     }
 
-    static final class Unheard implements Snapshots.Reports {
+    static final class NoOpListener implements Snapshotter.Listener {
         @Override
-        public void written(SnapshotMeta snapshot, long tookNanos) {}
+        public void onSnapshotWritten(SnapshotMeta snapshot, long elapsedNanos) {}
 
         @Override
-        public void notWritten(IOException cause) {}
+        public void onSnapshotWriteFailed(IOException cause) {}
 
         @Override
-        public void broken(RuntimeException cause) {}
+        public void onStateMachineFailed(RuntimeException cause) {}
     }
 }

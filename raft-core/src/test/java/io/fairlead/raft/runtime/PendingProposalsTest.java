@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PendingProposalsTest {
-    private static final int FAR_APART = 1 << 20;
+    private static final int SAME_SLOT_DISTANCE = 1 << 20;
 
     private final PendingProposals<String> pending = new PendingProposals<>(5000, 1 << 20);
 
@@ -38,39 +38,41 @@ class PendingProposalsTest {
                 0);
     }
 
-    private Proposal<String> added(long sequence) {
+    private Proposal<String> addProposal(long sequence) {
         Proposal<String> proposal = proposal(sequence, sequence);
         assertThat(pending.add(proposal)).isTrue();
         return proposal;
     }
 
     @Test
-    void numbers_that_share_a_place_are_told_apart() {
-        Proposal<String> one = added(7);
-        Proposal<String> two = added(7 + FAR_APART);
-        assertThat(pending.get(7)).isSameAs(one);
-        assertThat(pending.get(7 + FAR_APART)).isSameAs(two);
-        assertThat(pending.get(7 + 2 * FAR_APART)).isNull();
-        assertThat(pending.remove(7)).isSameAs(one);
+    void proposals_that_map_to_the_same_slot_are_kept_separately() {
+        Proposal<String> first = addProposal(7);
+        Proposal<String> second = addProposal(7 + SAME_SLOT_DISTANCE);
+        assertThat(pending.get(7)).isSameAs(first);
+        assertThat(pending.get(7 + SAME_SLOT_DISTANCE)).isSameAs(second);
+        assertThat(pending.get(7 + 2 * SAME_SLOT_DISTANCE)).isNull();
+        assertThat(pending.remove(7)).isSameAs(first);
         assertThat(pending.remove(7)).isNull();
-        assertThat(pending.remove(7 + FAR_APART)).isSameAs(two);
+        assertThat(pending.remove(7 + SAME_SLOT_DISTANCE)).isSameAs(second);
         assertThat(pending.isEmpty()).isTrue();
     }
 
     @Test
-    void whoever_is_due_is_listed_in_order_from_wherever_it_waits() {
-        for (long sequence : new long[] {3 + FAR_APART, 3, 1 + FAR_APART, 1, 2}) {
-            added(sequence);
+    void pending_and_expired_proposals_are_listed_in_sequence_order() {
+        for (long sequence : new long[] {3 + SAME_SLOT_DISTANCE, 3, 1 + SAME_SLOT_DISTANCE, 1, 2}) {
+            addProposal(sequence);
         }
-        assertThat(pending.inOrder())
+        assertThat(pending.sortedBySequence())
                 .extracting(proposal -> proposal.sequence)
-                .containsExactly(1L, 2L, 3L, 1L + FAR_APART, 3L + FAR_APART);
-        assertThat(pending.dueBy(2)).extracting(proposal -> proposal.sequence).containsExactly(1L, 2L);
+                .containsExactly(1L, 2L, 3L, 1L + SAME_SLOT_DISTANCE, 3L + SAME_SLOT_DISTANCE);
+        assertThat(pending.expiredAt(2))
+                .extracting(proposal -> proposal.sequence)
+                .containsExactly(1L, 2L);
     }
 
     @Test
-    void a_new_number_replaces_the_old_one() {
-        Proposal<String> proposal = added(5);
+    void renumbered_proposal_is_found_only_by_its_new_sequence_number() {
+        Proposal<String> proposal = addProposal(5);
         assertThat(pending.renumber(proposal, 9)).isTrue();
         assertThat(pending.get(5)).isNull();
         assertThat(pending.get(9)).isSameAs(proposal);
@@ -80,23 +82,23 @@ class PendingProposalsTest {
     }
 
     @Test
-    void a_number_is_proposed_once() {
-        added(4);
+    void duplicate_sequence_number_is_rejected() {
+        addProposal(4);
         assertThatThrownBy(() -> pending.add(proposal(4, 0))).isInstanceOf(IllegalArgumentException.class);
         assertThat(pending.size()).isEqualTo(1);
     }
 
     @Test
-    void no_more_are_taken_than_there_is_room_for() {
-        PendingProposals<String> two = new PendingProposals<>(2, 1 << 20);
-        assertThat(two.add(proposal(1, 0))).isTrue();
-        assertThat(two.add(proposal(3, 0))).isTrue();
-        assertThat(two.add(proposal(5, 0))).isFalse();
-        assertThat(two.size()).isEqualTo(2);
+    void proposals_beyond_the_count_limit_are_rejected() {
+        PendingProposals<String> limited = new PendingProposals<>(2, 1 << 20);
+        assertThat(limited.add(proposal(1, 0))).isTrue();
+        assertThat(limited.add(proposal(3, 0))).isTrue();
+        assertThat(limited.add(proposal(5, 0))).isFalse();
+        assertThat(limited.size()).isEqualTo(2);
     }
 
     @Test
-    void no_more_bytes_are_taken_than_there_is_room_for_but_one_proposal_always_fits() {
+    void proposals_beyond_the_byte_limit_are_rejected_unless_none_is_pending() {
         PendingProposals<String> small = new PendingProposals<>(10, 1000);
         assertThat(small.add(proposal(1, 0, 2000))).isTrue();
         assertThat(small.add(proposal(2, 0, 1))).isFalse();
@@ -104,16 +106,16 @@ class PendingProposalsTest {
         assertThat(small.add(proposal(3, 0, 400))).isTrue();
         assertThat(small.add(proposal(4, 0, 400))).isTrue();
         assertThat(small.add(proposal(5, 0, 400))).isFalse();
-        assertThat(small.refusedSoFar()).isEqualTo(2);
+        assertThat(small.rejectionCount()).isEqualTo(2);
     }
 
     @Test
-    void of_two_threads_that_remove_a_proposal_one_gets_it() throws InterruptedException {
+    void only_one_of_two_concurrent_removals_gets_a_proposal() throws InterruptedException {
         int proposals = 5000; // There are fewer slots than this, so most proposals go to the overflow map.
         for (int i = 0; i < proposals; i++) {
-            added(i * 3L);
+            addProposal(i * 3L);
         }
-        AtomicInteger got = new AtomicInteger();
+        AtomicInteger removed = new AtomicInteger();
         CountDownLatch begin = new CountDownLatch(1);
         List<Thread> threads = new ArrayList<>();
         for (int t = 0; t < 2; t++) {
@@ -125,7 +127,7 @@ class PendingProposalsTest {
                 }
                 for (int i = 0; i < proposals; i++) {
                     if (pending.remove(i * 3L) != null) {
-                        got.incrementAndGet();
+                        removed.incrementAndGet();
                     }
                 }
             });
@@ -136,7 +138,7 @@ class PendingProposalsTest {
         for (Thread thread : threads) {
             thread.join();
         }
-        assertThat(got).hasValue(proposals);
+        assertThat(removed).hasValue(proposals);
         assertThat(pending.isEmpty()).isTrue();
     }
 }

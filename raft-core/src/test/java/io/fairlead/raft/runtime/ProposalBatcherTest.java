@@ -9,75 +9,75 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProposalBatcherTest {
-    private final ProposalBatcher gathering = new ProposalBatcher();
+    private final ProposalBatcher batcher = new ProposalBatcher();
     private final List<Object> released = new ArrayList<>();
 
     @Test
-    void a_lone_proposal_leaves_at_once() {
-        gathering.add("one", 1);
-        gathering.release(0, released::add);
+    void single_proposal_is_released_immediately() {
+        batcher.add("one", 1);
+        batcher.releaseIfReady(0, released::add);
 
         assertThat(released).containsExactly("one");
-        assertThat(gathering.size()).isZero();
+        assertThat(batcher.size()).isZero();
     }
 
     @Test
-    void proposals_wait_for_as_many_as_are_under_way() {
-        gathering.add("one", 1);
-        gathering.release(3, released::add);
+    void batch_is_released_when_it_has_as_many_proposals_as_are_in_flight() {
+        batcher.add("one", 1);
+        batcher.releaseIfReady(3, released::add);
         assertThat(released).isEmpty();
 
-        gathering.add("two and three", 2);
-        assertThat(gathering.size()).isEqualTo(3);
-        gathering.release(3, released::add);
+        batcher.add("two and three", 2);
+        assertThat(batcher.size()).isEqualTo(3);
+        batcher.releaseIfReady(3, released::add);
 
         assertThat(released).containsExactly("one", "two and three");
     }
 
     @Test
-    void the_end_of_what_is_under_way_lets_the_rest_go() {
-        gathering.add("one", 1);
-        gathering.release(2, released::add);
-        gathering.release(1, released::add);
+    void batch_is_released_when_proposals_in_flight_complete() {
+        batcher.add("one", 1);
+        batcher.releaseIfReady(2, released::add);
+        batcher.releaseIfReady(1, released::add);
 
         assertThat(released).containsExactly("one");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 10, 10_000})
-    void there_is_room_for_exactly_those_that_would_wait(int underWay) {
-        for (int room = gathering.room(underWay); room > 0; room--) {
-            gathering.add("waits", 1);
-            gathering.release(underWay, released::add);
+    void remaining_capacity_is_the_number_of_proposals_that_do_not_release_the_batch(int inFlight) {
+        for (int capacity = batcher.remainingCapacity(inFlight); capacity > 0; capacity--) {
+            batcher.add("waits", 1);
+            batcher.releaseIfReady(inFlight, released::add);
         }
         assertThat(released).isEmpty();
 
-        gathering.add("last", 1);
-        gathering.release(underWay, released::add);
+        batcher.add("last", 1);
+        batcher.releaseIfReady(inFlight, released::add);
         assertThat(released).endsWith("last");
     }
 
     @Test
-    void enough_is_enough() {
-        for (int i = 0; i < ProposalBatcher.ENOUGH; i++) {
-            gathering.release(10_000, released::add);
-            gathering.add(i, 1);
+    void full_batch_is_released_regardless_of_the_proposals_in_flight() {
+        for (int i = 0; i < ProposalBatcher.TARGET_BATCH_SIZE; i++) {
+            batcher.releaseIfReady(10_000, released::add);
+            batcher.add(i, 1);
         }
-        gathering.release(10_000, released::add);
+        batcher.releaseIfReady(10_000, released::add);
 
-        assertThat(released).hasSize(ProposalBatcher.ENOUGH);
+        assertThat(released).hasSize(ProposalBatcher.TARGET_BATCH_SIZE);
     }
 
     @Test
-    void what_comes_while_others_leave_stays_for_the_next_time() {
-        gathering.add("one", 1);
-        gathering.release(0, input -> {
+    void proposal_added_during_a_release_goes_into_the_next_batch() {
+        batcher.add("one", 1);
+        batcher.releaseIfReady(0, input -> {
             released.add(input);
-            gathering.add("two", 1);
+            batcher.add("two", 1);
         });
         assertThat(released).containsExactly("one");
 
-        gathering.release(0, released::add);
+        batcher.releaseIfReady(0, released::add);
         assertThat(released).containsExactly("one", "two");
     }
 }

@@ -20,20 +20,20 @@ import org.junit.jupiter.api.Test;
 
 /** A proposal is acknowledged only when it is durable, takes effect at most once, and reports its outcome correctly. */
 class ProposalOutcomeTest {
-    private final SteppedCluster cluster =
-            SteppedCluster.ofThree(settings -> settings.retainedEntries(0).retainedBytes(1));
+    private final SteppedCluster cluster = SteppedCluster.startThreeMembers(
+            settings -> settings.retainedEntries(0).retainedBytes(1));
     private final SteppedNode leader = cluster.node(1);
     private final SteppedNode follower = cluster.node(2);
 
-    private void assertAllHave(Long... values) {
+    private void assertAllMembersApplied(Long... values) {
         cluster.heal();
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(4));
-        cluster.converge();
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(4));
+        cluster.awaitConvergence();
         assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.values()).containsExactly(values));
     }
 
     private void stopReplicationToFollower() {
-        cluster.drop(message -> message instanceof AppendEntries && message.to() == 2);
+        cluster.dropMessages(message -> message instanceof AppendEntries && message.to() == 2);
     }
 
     @Test
@@ -41,12 +41,12 @@ class ProposalOutcomeTest {
         follower.pause(SteppedNode.LOG_WRITER);
         cluster.node(3).pause(SteppedNode.LOG_WRITER);
         CompletableFuture<Long> proposal = leader.propose(1);
-        cluster.settle();
+        cluster.runDueTasks();
         assertThat(proposal).isNotDone();
 
         follower.resume(SteppedNode.LOG_WRITER);
 
-        assertThat(cluster.get(proposal)).isEqualTo(1);
+        assertThat(cluster.awaitResult(proposal)).isEqualTo(1);
         assertThat(follower.syncedLog().recovered().last().index())
                 .isEqualTo(leader.status().commitIndex());
     }
@@ -65,20 +65,20 @@ class ProposalOutcomeTest {
         RaftException failure = cluster.failureOf(leader.propose(1));
 
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(cluster.sent(AppendEntriesReply.class, 2)).isEmpty();
+        assertThat(cluster.messagesSent(AppendEntriesReply.class, 2)).isEmpty();
         assertThat(follower.writes).isEmpty();
         assertThat(follower.group().stopped()).isCompletedExceptionally();
     }
 
     @Test
     void entries_are_synced_when_a_later_write_of_the_same_batch_needs_no_sync() {
-        cluster.drop(message -> message.from() == 2 && message instanceof HeartbeatReply);
+        cluster.dropMessages(message -> message.from() == 2 && message instanceof HeartbeatReply);
         follower.pause(SteppedNode.LOG_WRITER);
         cluster.write(1, 1, 1);
-        cluster.pass(Duration.ofMillis(100));
+        cluster.advanceTime(Duration.ofMillis(100));
 
         follower.resume(SteppedNode.LOG_WRITER);
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(follower.syncedLog().recovered().last().index())
                 .isEqualTo(leader.status().commitIndex());
@@ -89,15 +89,15 @@ class ProposalOutcomeTest {
         leader.pause(SteppedNode.APPLIER);
         var first = leader.propose(1);
         var second = leader.propose(2);
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(cluster.failureOf(leader.propose(3)).effect()).isEqualTo(Effect.NONE);
 
         assertThat(List.of(first, second))
                 .allMatch(proposal -> cluster.failureOf(proposal).effect() == Effect.UNKNOWN);
         leader.resume(SteppedNode.APPLIER);
-        assertThat(cluster.get(leader.propose(4))).isEqualTo(4);
-        assertAllHave(1L, 2L, 4L);
+        assertThat(cluster.awaitResult(leader.propose(4))).isEqualTo(4);
+        assertAllMembersApplied(1L, 2L, 4L);
     }
 
     @Test
@@ -118,24 +118,24 @@ class ProposalOutcomeTest {
         List<CompletableFuture<Long>> proposals =
                 cluster.nodes().stream().map(node -> node.propose(node.id)).toList();
 
-        assertThat(proposals.stream().map(cluster::get)).containsExactly(1L, 2L, 3L);
+        assertThat(proposals.stream().map(cluster::awaitResult)).containsExactly(1L, 2L, 3L);
     }
 
     @Test
     void entry_from_before_a_restart_does_not_complete_a_proposal_after_it() {
         stopReplicationToFollower();
         CompletableFuture<Long> before = follower.propose(1);
-        cluster.settle();
+        cluster.runDueTasks();
         follower.restart();
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         CompletableFuture<Long> after = follower.propose(2);
-        cluster.settle();
+        cluster.runDueTasks();
 
         cluster.heal();
 
-        assertThat(cluster.get(after)).isEqualTo(2);
+        assertThat(cluster.awaitResult(after)).isEqualTo(2);
         assertThat(before).isNotDone();
-        assertAllHave(1L, 2L);
+        assertAllMembersApplied(1L, 2L);
     }
 
     @Test
@@ -146,68 +146,68 @@ class ProposalOutcomeTest {
 
         cluster.heal();
 
-        assertThat(proposals.stream().map(cluster::get)).containsExactly(1L, 2L);
-        assertAllHave(1L, 2L);
+        assertThat(proposals.stream().map(cluster::awaitResult)).containsExactly(1L, 2L);
+        assertAllMembersApplied(1L, 2L);
     }
 
     @Test
     void forwarded_proposal_that_was_lost_is_retried_at_the_next_leader() {
-        cluster.drop(message -> message instanceof ForwardProposals && message.to() == 1);
+        cluster.dropMessages(message -> message instanceof ForwardProposals && message.to() == 1);
         CompletableFuture<Long> proposal = follower.propose(1);
-        cluster.settle();
+        cluster.runDueTasks();
 
-        cluster.get(leader.group().transferLeadership(3));
+        cluster.awaitResult(leader.group().transferLeadership(3));
 
-        assertThat(cluster.get(proposal)).isEqualTo(1);
-        assertAllHave(1L);
+        assertThat(cluster.awaitResult(proposal)).isEqualTo(1);
+        assertAllMembersApplied(1L);
     }
 
     @Test
     void committed_proposal_is_not_retried_when_the_leader_changes_before_it_is_applied() {
         follower.pause(SteppedNode.APPLIER);
         CompletableFuture<Long> proposal = follower.propose(1);
-        cluster.settle();
-        cluster.get(leader.group().transferLeadership(3));
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.runDueTasks();
+        cluster.awaitResult(leader.group().transferLeadership(3));
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
 
         follower.resume(SteppedNode.APPLIER);
 
-        assertThat(cluster.get(proposal)).isEqualTo(1);
-        assertAllHave(1L);
+        assertThat(cluster.awaitResult(proposal)).isEqualTo(1);
+        assertAllMembersApplied(1L);
     }
 
     @Test
     void proposal_for_the_new_leader_is_not_retried_when_the_first_entry_of_its_term_is_applied() {
         follower.pause(SteppedNode.APPLIER);
-        cluster.get(leader.group().transferLeadership(3));
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.awaitResult(leader.group().transferLeadership(3));
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         stopReplicationToFollower();
         CompletableFuture<Long> proposal = follower.propose(1);
-        cluster.settle();
+        cluster.runDueTasks();
 
         follower.resume(SteppedNode.APPLIER);
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
 
-        assertAllHave(1L);
+        assertAllMembersApplied(1L);
         assertThat(proposal).isCompletedWithValue(1L);
     }
 
     @Test
     void proposal_that_a_snapshot_may_contain_has_an_unknown_outcome_and_is_not_retried() {
-        cluster.drop(message -> message.to() == 2);
+        cluster.dropMessages(message -> message.to() == 2);
         CompletableFuture<Long> proposal = follower.propose(1);
-        cluster.settle();
-        cluster.get(leader.group().transferLeadership(3));
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(2));
-        cluster.get(cluster.node(3).group().takeSnapshot());
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.runDueTasks();
+        cluster.awaitResult(leader.group().transferLeadership(3));
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(2));
+        cluster.awaitResult(cluster.node(3).group().takeSnapshot());
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
 
         cluster.heal();
 
         assertThat(cluster.failureOf(proposal))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("snapshot");
-        assertAllHave(1L);
+        assertAllMembersApplied(1L);
     }
 
     @Test
@@ -217,7 +217,7 @@ class ProposalOutcomeTest {
 
         assertThat(cluster.failureOf(follower.propose(1)).effect()).isEqualTo(Effect.NONE);
 
-        assertAllHave();
+        assertAllMembersApplied();
     }
 
     @Test
@@ -226,7 +226,7 @@ class ProposalOutcomeTest {
 
         assertThat(cluster.failureOf(follower.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
 
-        assertAllHave(1L);
+        assertAllMembersApplied(1L);
     }
 
     @Test
@@ -234,16 +234,17 @@ class ProposalOutcomeTest {
         cluster.isolate(2);
         cluster.await("no leader", () -> follower.status().leader() == 0);
         CompletableFuture<Long> first = follower.propose(1);
-        cluster.settle();
+        cluster.runDueTasks();
         follower.pause(SteppedNode.LOOP);
         cluster.heal();
-        cluster.pass(Duration.ofMillis(100));
+        cluster.advanceTime(Duration.ofMillis(100));
         CompletableFuture<Long> second = follower.propose(2);
 
         follower.resume(SteppedNode.LOOP);
 
-        assertThat(List.of(cluster.get(first), cluster.get(second))).containsExactly(1L, 2L);
-        assertAllHave(1L, 2L);
+        assertThat(List.of(cluster.awaitResult(first), cluster.awaitResult(second)))
+                .containsExactly(1L, 2L);
+        assertAllMembersApplied(1L, 2L);
     }
 
     @Test
@@ -252,7 +253,7 @@ class ProposalOutcomeTest {
         CompletableFuture<Long> sent = follower.propose(1);
         cluster.await("no leader", () -> follower.status().leader() == 0);
         CompletableFuture<Long> waiting = follower.propose(2);
-        cluster.settle();
+        cluster.runDueTasks();
 
         ((Group<Long>) follower.group()).beginClose(Duration.ZERO);
 
@@ -270,19 +271,19 @@ class ProposalOutcomeTest {
 
         assertThat(cluster.failureOf(leader.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
 
-        assertThat(cluster.get(follower.read())).containsExactly(1L);
+        assertThat(cluster.awaitResult(follower.read())).containsExactly(1L);
     }
 
     @Test
     void committed_entries_that_are_not_cached_are_applied_from_the_log() {
-        SteppedCluster uncached = SteppedCluster.ofThree(settings -> settings.logCacheBytes(0));
+        SteppedCluster uncached = SteppedCluster.startThreeMembers(settings -> settings.logCacheBytes(0));
         uncached.isolate(2);
         uncached.write(1, 1, 5);
         uncached.heal();
-        uncached.converge();
+        uncached.awaitConvergence();
 
         uncached.node(2).restart();
-        uncached.converge();
+        uncached.awaitConvergence();
 
         assertThat(uncached.node(2).values()).isEqualTo(ValueList.range(1, 5));
     }
@@ -294,9 +295,9 @@ class ProposalOutcomeTest {
         CompletableFuture<Long> expired = follower.propose(1);
         assertThat(cluster.failureOf(expired).effect()).isEqualTo(Effect.NONE);
         CompletableFuture<Long> later = follower.propose(2);
-        cluster.settle();
+        cluster.runDueTasks();
 
-        assertAllHave(2L);
+        assertAllMembersApplied(2L);
         assertThat(later).isCompletedWithValue(2L);
     }
 
@@ -304,32 +305,35 @@ class ProposalOutcomeTest {
     void proposal_during_a_failed_leadership_transfer_is_retried_once() {
         cluster.isolate(3);
         var unused = leader.group().transferLeadership(3);
-        cluster.settle();
+        cluster.runDueTasks();
 
         CompletableFuture<Long> local = leader.propose(1);
-        cluster.settle();
+        cluster.runDueTasks();
         assertThat(local).isNotDone();
 
-        assertThat(cluster.get(local)).isEqualTo(1);
-        assertThat(cluster.get(follower.propose(2))).isEqualTo(2);
-        assertAllHave(1L, 2L);
+        assertThat(cluster.awaitResult(local)).isEqualTo(1);
+        assertThat(cluster.awaitResult(follower.propose(2))).isEqualTo(2);
+        assertAllMembersApplied(1L, 2L);
     }
 
     /** If the first attempt's rejection were matched to the retry, another retry would apply the command twice. */
     @Test
     void late_rejection_of_an_earlier_copy_does_not_cause_another_retry() {
-        cluster.drop(message -> message instanceof ForwardProposals && message.to() == 1);
+        cluster.dropMessages(message -> message instanceof ForwardProposals && message.to() == 1);
         CompletableFuture<Long> proposal = follower.propose(1);
-        cluster.settle();
-        Entry first = cluster.sent(ForwardProposals.class, 2).get(0).proposals().get(0);
-        cluster.hold(message -> message instanceof ForwardProposals);
-        cluster.get(leader.group().transferLeadership(3));
+        cluster.runDueTasks();
+        Entry first = cluster.messagesSent(ForwardProposals.class, 2)
+                .get(0)
+                .proposals()
+                .get(0);
+        cluster.holdMessages(message -> message instanceof ForwardProposals);
+        cluster.awaitResult(leader.group().transferLeadership(3));
         cluster.await("the retry", () -> !cluster.held.isEmpty());
 
         cluster.deliver(new ForwardProposalsReply(1, 2, first.source(), List.of(first.sequence()), Refusal.NOT_LEADER));
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
 
-        assertAllHave(1L);
+        assertAllMembersApplied(1L);
         assertThat(proposal).isCompletedWithValue(1L);
     }
 
@@ -339,27 +343,28 @@ class ProposalOutcomeTest {
         cluster.await("no leader", () -> follower.status().leader() == 0);
         CompletableFuture<Long> outcome = new CompletableFuture<>();
         boolean[] isCancelled = {false};
-        follower.group().propose(follower.group().newProposal(TestCluster.add(1)), new RaftGroup.ProposalCallback<>() {
-            @Override
-            public boolean hasGivenUp() {
-                return isCancelled[0];
-            }
+        follower.group()
+                .propose(follower.group().newProposal(TestCluster.addCommand(1)), new RaftGroup.ProposalCallback<>() {
+                    @Override
+                    public boolean hasGivenUp() {
+                        return isCancelled[0];
+                    }
 
-            @Override
-            public void onApplied(long index, Long result) {
-                outcome.complete(result);
-            }
+                    @Override
+                    public void onApplied(long index, Long result) {
+                        outcome.complete(result);
+                    }
 
-            @Override
-            public void onFailed(RaftException failure) {
-                outcome.completeExceptionally(failure);
-            }
-        });
-        cluster.settle();
+                    @Override
+                    public void onFailed(RaftException failure) {
+                        outcome.completeExceptionally(failure);
+                    }
+                });
+        cluster.runDueTasks();
 
         isCancelled[0] = true;
 
-        assertAllHave();
+        assertAllMembersApplied();
         assertThat(cluster.failureOf(outcome).effect()).isEqualTo(Effect.NONE);
     }
 }

@@ -20,93 +20,93 @@ import org.junit.jupiter.api.Test;
 
 /** Tests reads on complete nodes while messages are delayed and workers are paused. */
 class ReadBarrierTest {
-    private final SteppedCluster cluster = SteppedCluster.ofThree();
+    private final SteppedCluster cluster = SteppedCluster.startThreeMembers();
     private final SteppedNode leader = cluster.node(1);
     private final SteppedNode follower = cluster.node(2);
 
     private void stopReplicationToFollower() {
-        cluster.drop(message -> message instanceof AppendEntries && message.to() == 2);
+        cluster.dropMessages(message -> message instanceof AppendEntries && message.to() == 2);
     }
 
     @Test
     void late_read_index_from_before_a_restart_does_not_answer_a_read_after_it() {
-        cluster.hold(ReadIndexReply.class::isInstance);
+        cluster.holdMessages(ReadIndexReply.class::isInstance);
         CompletableFuture<List<Long>> lost = follower.read();
-        cluster.settle();
+        cluster.runDueTasks();
         RaftMessage oldReply = cluster.held.remove(0);
         follower.restart();
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         stopReplicationToFollower();
         cluster.write(1, 1, 1);
 
         CompletableFuture<List<Long>> read = follower.read();
-        cluster.settle();
+        cluster.runDueTasks();
         assertThat(cluster.held).as("the reply to the new read").hasSize(1);
         cluster.deliver(oldReply);
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(lost).isNotDone();
         assertThat(read).isNotDone();
         cluster.heal();
-        assertThat(cluster.get(read)).containsExactly(1L);
+        assertThat(cluster.awaitResult(read)).containsExactly(1L);
     }
 
     @Test
     void duplicate_read_index_does_not_answer_a_later_read() {
-        cluster.get(follower.read());
-        RaftMessage oldReply = cluster.sent(ReadIndexReply.class, 1).get(0);
+        cluster.awaitResult(follower.read());
+        RaftMessage oldReply = cluster.messagesSent(ReadIndexReply.class, 1).get(0);
         stopReplicationToFollower();
         cluster.write(1, 1, 1);
-        cluster.hold(ReadIndexReply.class::isInstance);
+        cluster.holdMessages(ReadIndexReply.class::isInstance);
 
         CompletableFuture<List<Long>> read = follower.read();
-        cluster.settle();
+        cluster.runDueTasks();
         cluster.deliver(oldReply);
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(read).isNotDone();
         cluster.heal();
-        assertThat(cluster.get(read)).containsExactly(1L);
+        assertThat(cluster.awaitResult(read)).containsExactly(1L);
     }
 
     @Test
     void read_does_not_share_a_read_index_that_was_requested_before_it() {
-        cluster.hold(ReadIndexReply.class::isInstance);
+        cluster.holdMessages(ReadIndexReply.class::isInstance);
         CompletableFuture<List<Long>> first = follower.read();
-        cluster.settle();
+        cluster.runDueTasks();
         stopReplicationToFollower();
         cluster.write(1, 1, 1);
         CompletableFuture<List<Long>> second = follower.read();
-        cluster.settle();
+        cluster.runDueTasks();
 
         cluster.deliver(cluster.held.remove(0));
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(first).isCompletedWithValue(List.of());
         assertThat(second).isNotDone();
         cluster.heal();
-        assertThat(cluster.get(second)).containsExactly(1L);
+        assertThat(cluster.awaitResult(second)).containsExactly(1L);
     }
 
     @Test
     void barriers_wait_until_the_read_index_is_applied_and_not_only_committed() {
         follower.pause(SteppedNode.APPLIER);
         cluster.write(1, 1, 1);
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         long index = leader.status().commitIndex();
         assertThat(follower.status().commitIndex()).isEqualTo(index);
 
         CompletionStage<Long> onExecutor = follower.group().readBarrier(Consistency.LINEARIZABLE, Runnable::run);
-        cluster.settle();
+        cluster.runDueTasks();
         CompletionStage<Long> plain = follower.group().readBarrier(Consistency.LINEARIZABLE);
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(onExecutor).isNotDone();
         assertThat(plain).isNotDone();
         assertThat(follower.group().readBarrier(Consistency.LOCAL)).isCompletedWithValue(index - 1);
         follower.resume(SteppedNode.APPLIER);
-        assertThat(cluster.get(onExecutor)).isEqualTo(index);
-        assertThat(cluster.get(plain)).isEqualTo(index);
+        assertThat(cluster.awaitResult(onExecutor)).isEqualTo(index);
+        assertThat(cluster.awaitResult(plain)).isEqualTo(index);
     }
 
     @Test
@@ -114,9 +114,9 @@ class ReadBarrierTest {
         follower.pause(SteppedNode.APPLIER);
 
         CompletionStage<Long> onExecutor = follower.group().readBarrier(Consistency.LINEARIZABLE, Runnable::run);
-        cluster.settle();
+        cluster.runDueTasks();
         CompletionStage<Long> plain = follower.group().readBarrier(Consistency.LINEARIZABLE);
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(onExecutor).isCompletedWithValue(leader.status().commitIndex());
         assertThat(plain).isNotDone();
@@ -132,7 +132,7 @@ class ReadBarrierTest {
         List<Long> duringApply = new ArrayList<>();
         leader.machine().beforeApply = () -> duringApply.add(published.get());
 
-        long atResult = cluster.get(leader.propose(1).thenApply(result -> published.get()));
+        long atResult = cluster.awaitResult(leader.propose(1).thenApply(result -> published.get()));
 
         assertThat(duringApply).containsExactly(before);
         assertThat(atResult).isEqualTo(before + 1);
@@ -153,7 +153,7 @@ class ReadBarrierTest {
 
         cluster.heal();
 
-        assertThat(cluster.get(read)).containsExactly(1L);
+        assertThat(cluster.awaitResult(read)).containsExactly(1L);
     }
 
     @Test
@@ -161,7 +161,7 @@ class ReadBarrierTest {
         cluster.write(1, 1, 2);
         cluster.nodes().forEach(SteppedNode::restart);
 
-        assertThat(cluster.get(follower.read())).containsExactly(1L, 2L);
+        assertThat(cluster.awaitResult(follower.read())).containsExactly(1L, 2L);
     }
 
     @Test
@@ -170,7 +170,7 @@ class ReadBarrierTest {
         cluster.write(1, 1, 1);
         CompletableFuture<List<Long>> read = follower.read();
 
-        cluster.pass(SteppedCluster.REQUEST_TIMEOUT.minusMillis(1));
+        cluster.advanceTime(SteppedCluster.REQUEST_TIMEOUT.minusMillis(1));
         assertThat(read).isNotDone();
 
         assertThat(cluster.failureOf(read)).isInstanceOf(NotAcceptedException.class);
@@ -181,22 +181,22 @@ class ReadBarrierTest {
         long next = leader.status().lastIndex() + 1;
         CompletionStage<List<Long>> read =
                 follower.group().read(Consistency.bounded(Duration.ofSeconds(1), next), follower::values);
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         assertThat(read).isNotDone();
 
         cluster.write(1, 1, 1);
 
-        assertThat(cluster.get(read)).containsExactly(1L);
+        assertThat(cluster.awaitResult(read)).containsExactly(1L);
     }
 
     @Test
     void bounded_read_is_rejected_if_the_last_leader_contact_is_too_old() {
         cluster.write(1, 1, 1);
         cluster.isolate(2);
-        cluster.pass(Duration.ofMillis(200));
+        cluster.advanceTime(Duration.ofMillis(200));
         assertThat(follower.status().leader()).isEqualTo(1);
 
-        assertThat(cluster.get(follower.group().readBarrier(Consistency.bounded(Duration.ofMillis(350), 0))))
+        assertThat(cluster.awaitResult(follower.group().readBarrier(Consistency.bounded(Duration.ofMillis(350), 0))))
                 .isEqualTo(follower.status().appliedIndex());
         assertThat(cluster.failureOf(follower.group().readBarrier(Consistency.bounded(Duration.ofMillis(150), 0))))
                 .isInstanceOf(NotAcceptedException.class);
@@ -213,15 +213,15 @@ class ReadBarrierTest {
 
     @Test
     void completed_and_failed_reads_no_longer_count_toward_the_limit() {
-        SteppedCluster small = SteppedCluster.ofThree(settings -> settings.maxPendingProposals(1));
-        Supplier<List<CompletableFuture<List<Long>>>> nine =
+        SteppedCluster small = SteppedCluster.startThreeMembers(settings -> settings.maxPendingProposals(1));
+        Supplier<List<CompletableFuture<List<Long>>>> startNineReads =
                 () -> IntStream.range(0, 9).mapToObj(i -> small.node(2).read()).toList();
 
         for (boolean isolated : List.of(false, true, false, false)) {
             if (isolated) {
                 small.isolate(2);
             }
-            List<CompletableFuture<List<Long>>> reads = nine.get();
+            List<CompletableFuture<List<Long>>> reads = startNineReads.get();
             assertThat(reads.subList(0, 8)).noneMatch(CompletableFuture::isDone);
             assertThat(reads.get(8)).isCompletedExceptionally();
             small.await("the reads", () -> reads.stream().allMatch(CompletableFuture::isDone));
@@ -235,7 +235,7 @@ class ReadBarrierTest {
         CompletionStage<List<Long>> local = follower.group().read(Consistency.LOCAL, follower::values);
         cluster.write(1, 1, 2);
         CompletableFuture<List<Long>> linearizable = follower.read();
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         follower.machine().beforeApply = () -> {
             if (!follower.values().isEmpty()) {
                 throw new IllegalStateException("injected error");
@@ -262,12 +262,12 @@ class ReadBarrierTest {
         });
         follower.pause(SteppedNode.APPLIER);
         cluster.write(1, 1, 2);
-        cluster.get(leader.group().transferLeadership(2));
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.awaitResult(leader.group().transferLeadership(2));
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         assertThat(valuesWhenReady).isEmpty();
 
         follower.resume(SteppedNode.APPLIER);
-        cluster.settle();
+        cluster.runDueTasks();
         cluster.write(2, 3, 3);
 
         assertThat(valuesWhenReady).containsExactly(List.of(1L, 2L));
@@ -280,11 +280,11 @@ class ReadBarrierTest {
             throw new IllegalStateException("injected error");
         };
         cluster.write(1, 1, 1);
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         follower.pause(SteppedNode.LOOP);
         CompletableFuture<List<Long>> read = follower.read();
         follower.resume(SteppedNode.APPLIER);
-        cluster.settle();
+        cluster.runDueTasks();
 
         follower.resume(SteppedNode.LOOP);
 

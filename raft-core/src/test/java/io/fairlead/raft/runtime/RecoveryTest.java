@@ -36,11 +36,11 @@ class RecoveryTest {
     private void givenLog(HardState hardState, long... terms) throws IOException {
         node.start();
         node.crash();
-        node.forgetStanding();
+        node.deleteRepairMarker();
         List<Entry> entries = new ArrayList<>();
         for (long term : terms) {
             long index = entries.size() + 1L;
-            entries.add(Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.add(-index))
+            entries.add(Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.addCommand(-index))
                     .stamp(term, index));
         }
         node.syncedLog().append(new LogStore.Write(null, 0, entries, hardState));
@@ -51,21 +51,23 @@ class RecoveryTest {
         SnapshotMeta meta = new SnapshotMeta(
                 1, new EntryId(term, index), Configuration.ofVoters(cluster.initial.voters()), 0, 0, 0);
         try (SnapshotStore.Draft draft = node.snapshotStore().create(meta)) {
-            new ValueList(new ValueList.Saved(index, List.of(7L))).snapshot().writeTo(draft.stream());
+            new ValueList(new ValueList.SavedState(index, List.of(7L)))
+                    .snapshot()
+                    .writeTo(draft.stream());
             draft.publish();
         }
     }
 
-    private void givenDamage(long lastIndex, boolean openEnded, boolean hardStateInDoubt) {
-        node.damage = new Damage("log", 0, 3, lastIndex, openEnded, hardStateInDoubt, "injected corruption");
+    private void givenCorruption(long lastIndex, boolean openEnded, boolean hardStateInDoubt) {
+        node.corruption = new Damage("log", 0, 3, lastIndex, openEnded, hardStateInDoubt, "injected corruption");
     }
 
-    private boolean grantsVote(long term, EntryId last) {
-        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+    private boolean requestVote(long term, EntryId last) {
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         cluster.sent.clear();
         cluster.deliver(new RequestVote(3, 2, term, last, false));
-        cluster.settle();
-        return cluster.sent(RequestVoteReply.class, 2).stream().anyMatch(RequestVoteReply::granted);
+        cluster.runDueTasks();
+        return cluster.messagesSent(RequestVoteReply.class, 2).stream().anyMatch(RequestVoteReply::granted);
     }
 
     @ParameterizedTest(name = "snapshot at index {0}")
@@ -92,7 +94,7 @@ class RecoveryTest {
         givenSnapshot(term, index);
 
         node.start();
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(node.values()).containsExactly(7L);
         assertThat(node.status().commitIndex()).isEqualTo(index);
@@ -116,7 +118,7 @@ class RecoveryTest {
         node.persistent = true;
         givenLog(new HardState(2, 3, 4), 1, 1, 2, 2, 2);
         node.start();
-        cluster.settle();
+        cluster.runDueTasks();
         node.crash();
         givenSnapshot(1, 2);
         node.syncedLog().compact(5);
@@ -167,7 +169,7 @@ class RecoveryTest {
         givenSnapshot(1, 2);
 
         node.start();
-        cluster.settle();
+        cluster.runDueTasks();
 
         assertThat(node.values()).containsExactly(7L, -3L, -4L);
     }
@@ -178,12 +180,12 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(grantsVote(2, new EntryId(1, 1))).isFalse();
-        assertThat(grantsVote(3, new EntryId(1, 1))).isTrue();
+        assertThat(requestVote(2, new EntryId(1, 1))).isFalse();
+        assertThat(requestVote(3, new EntryId(1, 1))).isTrue();
     }
 
     @Test
-    void member_that_has_only_voted_is_not_new_and_has_lost_nothing() throws IOException {
+    void member_with_a_vote_and_an_empty_log_starts_without_repair() throws IOException {
         givenLog(new HardState(2, 1, 0));
 
         node.start();
@@ -195,15 +197,15 @@ class RecoveryTest {
     @Test
     void member_that_lost_a_known_range_votes_only_for_a_candidate_that_has_it() throws IOException {
         givenLog(new HardState(2, 1, 0), 1, 1);
-        givenDamage(9, false, false);
+        givenCorruption(9, false, false);
 
         node.start();
 
         assertThat(node.status().standing()).isEqualTo(Standing.REFILLING);
         assertThat(node.writes).contains("begin repair");
-        assertThat(grantsVote(3, new EntryId(1, 20))).isFalse();
-        assertThat(grantsVote(4, new EntryId(2, 8))).isFalse();
-        assertThat(grantsVote(5, new EntryId(2, 9))).isTrue();
+        assertThat(requestVote(3, new EntryId(1, 20))).isFalse();
+        assertThat(requestVote(4, new EntryId(2, 8))).isFalse();
+        assertThat(requestVote(5, new EntryId(2, 9))).isTrue();
     }
 
     @ParameterizedTest(name = "open-ended: {0}, hard state in doubt: {1}")
@@ -211,22 +213,22 @@ class RecoveryTest {
     void member_that_does_not_know_what_it_lost_does_not_vote(boolean openEnded, boolean inDoubt, Standing standing)
             throws IOException {
         givenLog(new HardState(2, 1, 0), 1, 1);
-        givenDamage(9, openEnded, inDoubt);
+        givenCorruption(9, openEnded, inDoubt);
 
         node.start();
 
         assertThat(node.status().standing()).isEqualTo(standing);
-        assertThat(grantsVote(3, new EntryId(2, 9))).isFalse();
+        assertThat(requestVote(3, new EntryId(2, 9))).isFalse();
     }
 
     @Test
-    void corruption_does_not_end_the_doubt_about_a_lost_vote() {
+    void log_corruption_does_not_clear_the_marker_for_a_possibly_lost_vote() {
         cluster.start().write(1, 1, 3);
         cluster.isolate(2);
         node.loseLog();
         node.start();
         node.crash();
-        givenDamage(9, false, false);
+        givenCorruption(9, false, false);
 
         node.start();
 
@@ -239,11 +241,11 @@ class RecoveryTest {
         long last = node.status().lastIndex();
         node.crash();
         node.syncedLog().append(new LogStore.Write(null, 3, List.of(), null));
-        givenDamage(last, false, false);
+        givenCorruption(last, false, false);
         node.writes.clear();
 
         node.start();
-        cluster.converge();
+        cluster.awaitConvergence();
 
         assertThat(node.values()).isEqualTo(ValueList.range(1, 5));
         assertThat(node.writes).containsSubsequence("begin repair", "sync", "end repair");
@@ -255,26 +257,26 @@ class RecoveryTest {
     void persistent_state_machine_ahead_of_the_snapshot_is_not_restored_or_given_a_command_twice() {
         node.persistent = true;
         cluster.start().write(1, 1, 3);
-        cluster.get(node.group().takeSnapshot());
+        cluster.awaitResult(node.group().takeSnapshot());
         cluster.write(1, 4, 6);
-        cluster.converge();
+        cluster.awaitConvergence();
 
         node.restart();
 
         assertThat(node.values()).isEqualTo(ValueList.range(1, 6));
         cluster.write(1, 7, 8);
-        cluster.converge();
+        cluster.awaitConvergence();
         assertThat(node.values()).isEqualTo(ValueList.range(1, 8));
     }
 
     @Test
     void persistent_state_machine_that_lags_behind_the_snapshot_is_restored() {
         cluster.start().write(1, 1, 2);
-        cluster.converge();
+        cluster.awaitConvergence();
         node.machine().save();
         cluster.write(1, 3, 5);
-        cluster.converge();
-        long index = cluster.get(node.group().takeSnapshot());
+        cluster.awaitConvergence();
+        long index = cluster.awaitResult(node.group().takeSnapshot());
 
         node.restart();
 
@@ -286,23 +288,24 @@ class RecoveryTest {
     void state_machine_ahead_of_a_lost_log_skips_the_entries_that_it_has() throws IOException {
         node.persistent = true;
         cluster.start().write(1, 1, 2);
-        Configuration changed = cluster.get(cluster.node(1).group().changeMembership(withLearner(), -1));
+        Configuration changed =
+                cluster.awaitResult(cluster.node(1).group().changeMembership(membershipWithLearner(), -1));
         cluster.write(1, 3, 5);
-        cluster.converge();
+        cluster.awaitConvergence();
         EntryId last = node.syncedLog().recovered().last();
         node.loseLog();
 
         node.start();
         assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
         assertThat(cluster.failureOf(node.group().takeSnapshot())).isInstanceOf(NotAcceptedException.class);
-        cluster.converge();
-        cluster.get(node.group().takeSnapshot());
+        cluster.awaitConvergence();
+        cluster.awaitResult(node.group().takeSnapshot());
 
         SnapshotMeta snapshot = node.snapshotStore().latest().orElseThrow();
         assertThat(snapshot.lastIncluded().term()).isGreaterThanOrEqualTo(last.term());
         assertThat(snapshot.configuration()).isEqualTo(changed);
         cluster.write(1, 6, 6);
-        cluster.converge();
+        cluster.awaitConvergence();
         assertThat(node.values()).isEqualTo(ValueList.range(1, 6));
     }
 
@@ -310,7 +313,7 @@ class RecoveryTest {
     void log_that_ends_before_the_state_machine_puts_the_member_into_repair_mode() throws IOException {
         node.persistent = true;
         cluster.start().write(1, 1, 5);
-        cluster.converge();
+        cluster.awaitConvergence();
         node.crash();
         node.syncedLog().append(new LogStore.Write(null, node.status().lastIndex(), List.of(), null));
 
@@ -336,15 +339,15 @@ class RecoveryTest {
         SteppedNode leader = cluster.node(1);
         leader.persistent = true;
         cluster.start();
-        Configuration committed = cluster.get(leader.group().changeMembership(withLearner(), -1));
+        Configuration committed = cluster.awaitResult(leader.group().changeMembership(membershipWithLearner(), -1));
         cluster.write(1, 1, 2);
         EntryId applied = leader.syncedLog().recovered().last();
         cluster.isolate(1);
         var unused = leader.group().changeMembership(cluster.initial, -1);
-        cluster.settle();
+        cluster.runDueTasks();
 
         leader.restart();
-        cluster.get(leader.group().takeSnapshot());
+        cluster.awaitResult(leader.group().takeSnapshot());
 
         assertThat(leader.group().configuration().contains(4)).isFalse();
         SnapshotMeta snapshot = leader.snapshotStore().latest().orElseThrow();
@@ -387,27 +390,27 @@ class RecoveryTest {
     @Test
     void member_that_bootstrapped_alone_remembers_later_voters_when_its_log_is_lost() {
         SteppedNode first = cluster.node(1);
-        Membership alone = Membership.of(Member.of(1, "member-1"));
-        first.start(alone);
+        Membership singleVoter = Membership.of(Member.of(1, "member-1"));
+        first.start(singleVoter);
         node.start(Membership.of());
         cluster.node(3).start(Membership.of());
         cluster.write(1, 1, 2);
-        cluster.get(first.group().changeMembership(cluster.initial, -1));
-        cluster.converge();
+        cluster.awaitResult(first.group().changeMembership(cluster.initial, -1));
+        cluster.awaitConvergence();
         first.loseLog();
 
-        first.start(alone);
+        first.start(singleVoter);
 
         assertThat(first.status().standing()).isEqualTo(Standing.IN_DOUBT);
-        cluster.converge();
+        cluster.awaitConvergence();
         assertThat(first.values()).containsExactly(1L, 2L);
     }
 
     @Test
-    void newest_configuration_is_recorded_at_the_start_if_a_failure_prevented_that() {
+    void startup_records_the_newest_configuration_if_an_earlier_write_of_it_failed() {
         cluster.start();
         node.failingWrites = "write configuration.newest"::equals;
-        cluster.get(cluster.node(1).group().changeMembership(withLearner(), -1));
+        cluster.awaitResult(cluster.node(1).group().changeMembership(membershipWithLearner(), -1));
         node.crash();
         node.failingWrites = write -> false;
         node.writes.clear();
@@ -421,14 +424,14 @@ class RecoveryTest {
     void corrupt_log_of_a_new_member_is_not_taken_for_an_empty_one() {
         node.start();
         node.crash();
-        givenDamage(3, false, false);
+        givenCorruption(3, false, false);
 
         node.start();
 
         assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
     }
 
-    private Membership withLearner() {
+    private Membership membershipWithLearner() {
         return new Membership(cluster.initial.voters(), List.of(Member.of(4, "member-4")));
     }
 }

@@ -16,14 +16,14 @@ class RequestsOnFollowerTest {
     void membership_changes_and_transfers_on_a_follower_name_the_leader() {
         RaftConfig config = TestCluster.quickConfig().build();
 
-        try (TestCluster cluster = TestCluster.started(3, config)) {
+        try (TestCluster cluster = TestCluster.startCluster(3, config)) {
             long leader = cluster.leader();
             RaftGroup<Long> follower = cluster.group(cluster.follower());
-            TestCluster.get(follower.propose(TestCluster.add(1)));
+            TestCluster.awaitResult(follower.propose(TestCluster.addCommand(1)));
 
             for (CompletionStage<?> request :
-                    List.of(follower.transferLeadership(0), follower.changeMembership(cluster.founders, -1))) {
-                assertThatThrownBy(() -> TestCluster.get(request))
+                    List.of(follower.transferLeadership(0), follower.changeMembership(cluster.initialMembers, -1))) {
+                assertThatThrownBy(() -> TestCluster.awaitResult(request))
                         .hasMessageEndingWith("this member is not the leader; the leader is member " + leader)
                         .isInstanceOfSatisfying(
                                 NotAcceptedException.class,

@@ -15,12 +15,12 @@ class RetentionBoundaryTest {
     private static final int RETAINED_ENTRIES = 4;
 
     private final SteppedCluster cluster =
-            SteppedCluster.ofThree(settings -> settings.retainedEntries(RETAINED_ENTRIES));
+            SteppedCluster.startThreeMembers(settings -> settings.retainedEntries(RETAINED_ENTRIES));
     private final SteppedNode leader = cluster.node(1);
 
     private SnapshotMeta snapshotAndCompact() {
-        cluster.get(leader.group().takeSnapshot());
-        cluster.pass(Duration.ofSeconds(4));
+        cluster.awaitResult(leader.group().takeSnapshot());
+        cluster.advanceTime(Duration.ofSeconds(4));
         return leader.snapshotStore().latest().orElseThrow();
     }
 
@@ -44,13 +44,13 @@ class RetentionBoundaryTest {
     @ValueSource(ints = {RETAINED_ENTRIES - 1, RETAINED_ENTRIES, RETAINED_ENTRIES + 1})
     void follower_gets_a_snapshot_only_if_it_missed_more_entries_than_are_retained(int missed) {
         cluster.write(1, 1, 10);
-        cluster.converge();
+        cluster.awaitConvergence();
         cluster.isolate(2);
         cluster.write(1, 11, 10L + missed);
         snapshotAndCompact();
 
         cluster.heal();
-        cluster.converge();
+        cluster.awaitConvergence();
 
         assertThat(cluster.node(2).snapshotStore().latest().isPresent()).isEqualTo(missed > RETAINED_ENTRIES);
         assertThat(cluster.node(2).values()).isEqualTo(ValueList.range(1, 10L + missed));
@@ -63,9 +63,9 @@ class RetentionBoundaryTest {
         cluster.write(1, 1, 10);
         SnapshotMeta fetched = snapshotAndCompact();
         cluster.heal();
-        cluster.converge();
+        cluster.awaitConvergence();
         cluster.write(1, 11, 11);
-        cluster.pass(Duration.ofSeconds(seconds));
+        cluster.advanceTime(Duration.ofSeconds(seconds));
 
         SnapshotMeta newest = snapshotAndCompact();
 
@@ -75,18 +75,20 @@ class RetentionBoundaryTest {
 
     @Test
     void byte_limit_retains_only_entries_that_fit_completely() {
-        Retention.Extent tenEntriesOf100Bytes = new Retention.Extent(91, 100, 1_000);
+        RetentionPolicy.LogExtent tenEntriesOf100Bytes = new RetentionPolicy.LogExtent(91, 100, 1_000);
 
-        assertThat(new Retention(10, 300).wanted(tenEntriesOf100Bytes, 100)).isEqualTo(97);
-        assertThat(new Retention(10, 299).wanted(tenEntriesOf100Bytes, 100)).isEqualTo(98);
+        assertThat(new RetentionPolicy(10, 300).desiredCompactionIndex(tenEntriesOf100Bytes, 100))
+                .isEqualTo(97);
+        assertThat(new RetentionPolicy(10, 299).desiredCompactionIndex(tenEntriesOf100Bytes, 100))
+                .isEqualTo(98);
     }
 
     @Test
     void active_follower_may_lag_by_the_entry_limit_even_above_the_byte_budget() {
-        Retention retention = new Retention(50, 100);
-        Retention.Extent log = new Retention.Extent(1, 100, 10_000);
+        RetentionPolicy retention = new RetentionPolicy(50, 100);
+        RetentionPolicy.LogExtent log = new RetentionPolicy.LogExtent(1, 100, 10_000);
 
-        assertThat(retention.allowed(log, 99, 51)).isEqualTo(51);
-        assertThat(retention.allowed(log, 99, 49)).isEqualTo(50);
+        assertThat(retention.allowedCompactionIndex(log, 99, 51)).isEqualTo(51);
+        assertThat(retention.allowedCompactionIndex(log, 99, 49)).isEqualTo(50);
     }
 }

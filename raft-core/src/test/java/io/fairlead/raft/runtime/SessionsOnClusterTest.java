@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,7 +67,7 @@ class SessionsOnClusterTest {
         nodes.values().stream()
                 .map(node -> node.beginClose(Duration.ZERO))
                 .toList()
-                .forEach(TestCluster::get);
+                .forEach(TestCluster::awaitResult);
         nodes.values().forEach(RaftNode::close);
     }
 
@@ -88,10 +88,10 @@ class SessionsOnClusterTest {
         for (long id = 1; id <= 3; id++) {
             start(id);
         }
-        Session<Long> session = get(group(1).openSession());
+        Session<Long> session = awaitResult(group(1).openSession());
         CompletableFuture<Object> outcome = new CompletableFuture<>();
 
-        group(1).propose(group(1).newProposal(add(5)), new RaftGroup.ProposalCallback<Long>() {
+        group(1).propose(group(1).newProposal(addCommand(5)), new RaftGroup.ProposalCallback<Long>() {
             @Override
             public boolean hasGivenUp() {
                 return true;
@@ -108,44 +108,44 @@ class SessionsOnClusterTest {
             }
         });
 
-        assertThat(get(outcome)).isEqualTo(RaftException.Effect.NONE);
-        assertThat(get(session.propose(add(1)))).isEqualTo(1);
+        assertThat(awaitResult(outcome)).isEqualTo(RaftException.Effect.NONE);
+        assertThat(awaitResult(session.propose(addCommand(1)))).isEqualTo(1);
     }
 
     @Test
-    void x5_every_command_counts_once_though_the_leader_is_cut_off_and_comes_back() {
+    void session_commands_are_applied_once_while_leaders_are_isolated() {
         for (long id = 1; id <= 3; id++) {
             start(id);
         }
-        Session<Long> session = get(group(1).openSession());
-        List<CompletionStage<Long>> answers = new ArrayList<>();
+        Session<Long> session = awaitResult(group(1).openSession());
+        List<CompletionStage<Long>> results = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            answers.add(session.propose(add(1)));
+            results.add(session.propose(addCommand(1)));
             if (i % 100 == 50) {
                 long leader = leader();
                 if (leader != 0 && leader != 1) {
                     network.isolate(leader);
-                    get(session.propose(add(0)));
+                    awaitResult(session.propose(addCommand(0)));
                     network.heal(leader);
                 }
             }
         }
-        answers.forEach(TestCluster::get);
-        assertThat(get(group(1).propose(add(0)))).isEqualTo(300);
+        results.forEach(TestCluster::awaitResult);
+        assertThat(awaitResult(group(1).propose(addCommand(0)))).isEqualTo(300);
     }
 
     @Test
-    void x5_threads_may_share_a_session() throws InterruptedException {
+    void threads_may_share_a_session() throws InterruptedException {
         for (long id = 1; id <= 3; id++) {
             start(id);
         }
-        Session<Long> session = get(group(3).openSession());
+        Session<Long> session = awaitResult(group(3).openSession());
         Set<Long> sums = ConcurrentHashMap.newKeySet();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             Thread thread = new Thread(() -> {
                 for (int j = 0; j < 250; j++) {
-                    sums.add(get(session.propose(add(1))));
+                    sums.add(awaitResult(session.propose(addCommand(1))));
                 }
             });
             threads.add(thread);
@@ -156,25 +156,25 @@ class SessionsOnClusterTest {
         }
         assertThat(sums).hasSize(1_000);
         assertThat(session.firstUnanswered()).isEqualTo(1_001);
-        assertThat(get(group(1).propose(add(0)))).isEqualTo(1_000);
+        assertThat(awaitResult(group(1).propose(addCommand(0)))).isEqualTo(1_000);
     }
 
     @Test
-    void x12_a_session_outlives_the_member_it_was_opened_on() {
+    void session_can_be_resumed_after_its_original_member_stops() {
         for (long id = 1; id <= 3; id++) {
             start(id);
         }
-        Session<Long> session = get(group(1).openSession());
+        Session<Long> session = awaitResult(group(1).openSession());
         for (int i = 1; i <= 400; i++) {
-            assertThat(get(session.propose(add(1)))).isEqualTo(i);
+            assertThat(awaitResult(session.propose(addCommand(1)))).isEqualTo(i);
         }
         requireNonNull(nodes.remove(1L)).close();
         groups.remove(1L);
         Session<Long> resumed = group(2).resumeSession(session.id(), session.firstUnanswered());
-        assertThat(get(resumed.propose(add(1)))).isEqualTo(401);
+        assertThat(awaitResult(resumed.propose(addCommand(1)))).isEqualTo(401);
         Session<Long> again = start(1).resumeSession(session.id(), 401);
-        assertThat(get(again.propose(add(1)))).isEqualTo(401);
-        get(again.close());
+        assertThat(awaitResult(again.propose(addCommand(1)))).isEqualTo(401);
+        awaitResult(again.close());
         assertThat(group(1).sessions()).isZero();
     }
 }

@@ -11,24 +11,25 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when snapshots are taken, and which entries they include. */
 class SnapshotRequestTest {
-    private static final int EVERY = 20;
+    private static final int SNAPSHOT_INTERVAL = 20;
 
-    private final SteppedCluster cluster = SteppedCluster.ofThree(settings -> settings.snapshotEveryEntries(EVERY));
+    private final SteppedCluster cluster =
+            SteppedCluster.startThreeMembers(settings -> settings.snapshotEveryEntries(SNAPSHOT_INTERVAL));
     private final SteppedNode node = cluster.node(2);
 
     private long write(long from, long to) {
         cluster.write(1, from, to);
-        cluster.converge();
+        cluster.awaitConvergence();
         return node.status().appliedIndex();
     }
 
-    private CompletionStage<Long> request() {
+    private CompletionStage<Long> requestSnapshot() {
         CompletionStage<Long> snapshot = node.group().takeSnapshot();
-        cluster.settle();
+        cluster.runDueTasks();
         return snapshot;
     }
 
-    private SnapshotMeta latest() {
+    private SnapshotMeta latestSnapshot() {
         return node.snapshotStore().latest().orElseThrow();
     }
 
@@ -36,60 +37,60 @@ class SnapshotRequestTest {
     void request_during_an_older_snapshot_waits_for_one_that_contains_the_applied_state() {
         long first = write(1, 2);
         node.pause(SteppedNode.SNAPSHOT_WRITER);
-        CompletionStage<Long> older = request();
-        CompletionStage<Long> same = request();
+        CompletionStage<Long> older = requestSnapshot();
+        CompletionStage<Long> same = requestSnapshot();
         long second = write(3, 4);
-        CompletionStage<Long> newer = request();
+        CompletionStage<Long> newer = requestSnapshot();
 
         node.resume(SteppedNode.SNAPSHOT_WRITER);
 
-        assertThat(cluster.get(older)).isEqualTo(first);
-        assertThat(cluster.get(same)).isEqualTo(first);
-        assertThat(cluster.get(newer)).isEqualTo(second);
-        assertThat(latest().lastIncluded().index()).isEqualTo(second);
+        assertThat(cluster.awaitResult(older)).isEqualTo(first);
+        assertThat(cluster.awaitResult(same)).isEqualTo(first);
+        assertThat(cluster.awaitResult(newer)).isEqualTo(second);
+        assertThat(latestSnapshot().lastIncluded().index()).isEqualTo(second);
     }
 
     @Test
     void request_without_new_entries_returns_the_previous_snapshot() {
         long index = write(1, 2);
-        cluster.get(request());
-        SnapshotMeta previous = latest();
+        cluster.awaitResult(requestSnapshot());
+        SnapshotMeta previous = latestSnapshot();
 
-        assertThat(cluster.get(request())).isEqualTo(index);
+        assertThat(cluster.awaitResult(requestSnapshot())).isEqualTo(index);
 
-        assertThat(latest()).isEqualTo(previous);
+        assertThat(latestSnapshot()).isEqualTo(previous);
     }
 
     @Test
     void snapshot_is_taken_at_the_configured_interval() {
         long applied = write(1, 1);
-        write(2, EVERY - applied);
+        write(2, SNAPSHOT_INTERVAL - applied);
         assertThat(node.snapshotStore().latest()).isEmpty();
 
         write(100, 100);
 
-        assertThat(latest().lastIncluded().index()).isEqualTo(EVERY);
+        assertThat(latestSnapshot().lastIncluded().index()).isEqualTo(SNAPSHOT_INTERVAL);
     }
 
     @Test
     void snapshot_that_becomes_due_during_another_is_taken_after_it() {
         write(1, 1);
         node.pause(SteppedNode.SNAPSHOT_WRITER);
-        CompletionStage<Long> first = request();
-        write(2, 2 * EVERY);
+        CompletionStage<Long> first = requestSnapshot();
+        write(2, 2 * SNAPSHOT_INTERVAL);
         long applied = write(100, 101);
 
         node.resume(SteppedNode.SNAPSHOT_WRITER);
-        cluster.get(first);
-        cluster.converge();
+        cluster.awaitResult(first);
+        cluster.awaitConvergence();
 
-        assertThat(latest().lastIncluded().index()).isEqualTo(applied);
+        assertThat(latestSnapshot().lastIncluded().index()).isEqualTo(applied);
     }
 
     @Test
     void snapshot_for_a_peer_is_taken_once_when_the_needed_index_is_applied() {
         List<ApplierTask> tasks = new ArrayList<>();
-        Snapshots snapshots = new Snapshots(
+        Snapshotter snapshots = new Snapshotter(
                 1,
                 node.snapshotStore(),
                 1_000,
@@ -98,16 +99,16 @@ class SnapshotRequestTest {
                 cluster.time,
                 cluster.time,
                 cluster.time,
-                new ObsoleteSnapshotsTest.Unheard());
+                new ObsoleteSnapshotsTest.NoOpListener());
 
-        snapshots.need(10, 8);
+        snapshots.requestForFollower(10, 8);
         snapshots.onApplied(9, 0);
         assertThat(tasks).isEmpty();
 
         snapshots.onApplied(10, 0);
         assertThat(tasks).hasSize(1);
 
-        snapshots.need(10, 11);
+        snapshots.requestForFollower(10, 11);
         assertThat(tasks).hasSize(1);
     }
 
@@ -118,7 +119,7 @@ class SnapshotRequestTest {
         write(1, 1);
         node.restart();
 
-        write(2, 2 * EVERY);
+        write(2, 2 * SNAPSHOT_INTERVAL);
 
         assertThat(node.snapshotStore().latest()).isEmpty();
     }

@@ -41,55 +41,56 @@ class SnapshotTransferTest {
     private final MemoryDisk receiverDisk = new MemoryDisk();
     private final List<SnapshotMeta> received = new ArrayList<>();
     private final List<SnapshotMeta> failed = new ArrayList<>();
-    private final Wire wire = new Wire();
+    private final SimulatedTransport wire = new SimulatedTransport();
     private SnapshotMeta snapshot;
     private SnapshotSender sender;
     private SnapshotFetcher fetcher;
     private SnapshotStore receivedStore;
 
     /** A transport that simulates latency and limited bandwidth, and counts the transferred bytes. */
-    private final class Wire implements Transport {
+    private final class SimulatedTransport implements Transport {
         long delayNanos = TimeUnit.MILLISECONDS.toNanos(1);
         long bytesPerSecond = UNLIMITED;
         boolean broken;
         long stopsAfterBytes = Long.MAX_VALUE;
         UnaryOperator<SnapshotChunk> onChunk = chunk -> chunk;
-        long carriedBytes;
-        long mostUnderWay;
-        long signsOfLife;
-        private long underWay;
-        private long free;
+        long transferredBytes;
+        long maxBytesInFlight;
+        long progressReports;
+        private long inFlight;
+        private long linkFreeAtNanos;
 
         @Override
         public void send(long groupId, RaftMessage message) {
             if (message instanceof InstallSnapshotReply) {
-                signsOfLife++;
+                progressReports++;
             } else if (message instanceof FetchSnapshotChunk request && !broken) {
-                underWay += request.maxBytes();
-                mostUnderWay = Math.max(mostUnderWay, underWay);
-                worker.schedule(delayNanos, () -> sender.onFetch(request));
+                inFlight += request.maxBytes();
+                maxBytesInFlight = Math.max(maxBytesInFlight, inFlight);
+                worker.schedule(delayNanos, () -> sender.onChunkRequest(request));
             } else if (message instanceof SnapshotChunk chunk && !broken) {
-                carry(chunk);
+                deliverChunk(chunk);
             }
         }
 
-        private void carry(SnapshotChunk chunk) {
+        private void deliverChunk(SnapshotChunk chunk) {
             int bytes = chunk.data().remaining();
-            carriedBytes += bytes;
-            broken = carriedBytes >= stopsAfterBytes;
-            free = Math.max(free, worker.nanoTime()) + (long) ((double) bytes / bytesPerSecond * SECOND);
+            transferredBytes += bytes;
+            broken = transferredBytes >= stopsAfterBytes;
+            linkFreeAtNanos =
+                    Math.max(linkFreeAtNanos, worker.nanoTime()) + (long) ((double) bytes / bytesPerSecond * SECOND);
             SnapshotChunk arriving = onChunk.apply(chunk);
-            worker.schedule(free - worker.nanoTime() + delayNanos, () -> {
-                underWay -= bytes;
+            worker.schedule(linkFreeAtNanos - worker.nanoTime() + delayNanos, () -> {
+                inFlight -= bytes;
                 fetcher.onChunk(arriving);
             });
         }
 
-        void mend() {
+        void restoreConnection() {
             broken = false;
             stopsAfterBytes = Long.MAX_VALUE;
-            carriedBytes = 0;
-            underWay = 0;
+            transferredBytes = 0;
+            inFlight = 0;
         }
 
         @Override
@@ -106,13 +107,13 @@ class SnapshotTransferTest {
     }
 
     @BeforeEach
-    void twoMembers() throws IOException {
-        snapshot = take(7, 100, BYTES);
+    void startSenderAndReceiver() throws IOException {
+        snapshot = createSnapshot(7, 100, BYTES);
         startSender(UNLIMITED);
         startReceiver(UNLIMITED);
     }
 
-    private SnapshotMeta take(long id, long index, int bytes) throws IOException {
+    private SnapshotMeta createSnapshot(long id, long index, int bytes) throws IOException {
         byte[] content = new byte[bytes];
         new Random(id).nextBytes(content);
         SnapshotMeta draft = new SnapshotMeta(id, new EntryId(3, index), Configuration.empty(), 0, 0, 0);
@@ -136,16 +137,16 @@ class SnapshotTransferTest {
 
     private void startReceiver(long bytesPerSecond) throws IOException {
         receivedStore = SnapshotDirectory.open(receiverDisk, "snapshot");
-        SnapshotFetcher.Reports reports = new SnapshotFetcher.Reports() {
+        SnapshotFetcher.Listener reports = new SnapshotFetcher.Listener() {
             @Override
-            public void received(SnapshotMeta done) {
+            public void onSnapshotFetched(SnapshotMeta done) {
                 received.add(done);
-                fetcher.finish(done.id());
+                fetcher.finishFetch(done.id());
             }
 
             @Override
-            public void failed(SnapshotMeta given) {
-                failed.add(given);
+            public void onSnapshotFetchFailed(SnapshotMeta aborted) {
+                failed.add(aborted);
             }
         };
         fetcher = new SnapshotFetcher(
@@ -159,112 +160,113 @@ class SnapshotTransferTest {
                 reports);
     }
 
-    private void offer() {
+    private void offerSnapshot() {
         fetcher.start(SENDER, snapshot, 3, () -> {});
     }
 
-    private void isHereWhole() throws IOException {
+    private void assertSnapshotReceivedIntact() throws IOException {
         assertThat(received).containsExactly(snapshot);
         assertThat(failed).isEmpty();
         assertThat(receivedStore.latest()).contains(snapshot);
-        try (InputStream there = SnapshotDirectory.open(senderDisk, "snapshot").open(snapshot);
-                InputStream here = receivedStore.open(snapshot)) {
-            assertThat(here.readAllBytes()).isEqualTo(there.readAllBytes());
+        try (InputStream original =
+                        SnapshotDirectory.open(senderDisk, "snapshot").open(snapshot);
+                InputStream copy = receivedStore.open(snapshot)) {
+            assertThat(copy.readAllBytes()).isEqualTo(original.readAllBytes());
         }
         assertThat(receiverDisk.list("snapshot")).hasSize(2).noneMatch(name -> name.endsWith(".part"));
     }
 
     /** Starts a transfer, and breaks the connection after 90% of the snapshot has been sent. */
-    private void fetchNineTenths() {
+    private void disconnectAfter90Percent() {
         wire.stopsAfterBytes = BYTES / 10 * 9;
-        offer();
-        worker.pass(3 * ELECTION_TIMEOUT);
+        offerSnapshot();
+        worker.advanceTime(3 * ELECTION_TIMEOUT);
         assertThat(received).isEmpty();
-        assertThat(wire.carriedBytes).isGreaterThanOrEqualTo(BYTES / 10 * 9);
+        assertThat(wire.transferredBytes).isGreaterThanOrEqualTo(BYTES / 10 * 9);
     }
 
-    private void onlyTheRestIsFetched(int notNoted) throws IOException {
-        isHereWhole();
-        int lostOnTheWay = SnapshotFetcher.OUTSTANDING_CHUNKS * SnapshotSender.MAX_CHUNK_BYTES;
-        assertThat(wire.carriedBytes).isLessThanOrEqualTo(BYTES / 10 + lostOnTheWay + notNoted);
+    private void assertTransferResumed(int uncheckpointedBytes) throws IOException {
+        assertSnapshotReceivedIntact();
+        int lostInFlight = SnapshotFetcher.OUTSTANDING_CHUNKS * SnapshotSender.MAX_CHUNK_BYTES;
+        assertThat(wire.transferredBytes).isLessThanOrEqualTo(BYTES / 10 + lostInFlight + uncheckpointedBytes);
     }
 
     @Test
-    void it_comes_in_chunks_and_few_of_them_are_under_way_at_once() throws IOException {
-        offer();
-        worker.pass(SECOND);
-        isHereWhole();
-        assertThat(wire.carriedBytes).isEqualTo(BYTES);
-        assertThat(wire.mostUnderWay)
+    void snapshot_is_transferred_with_a_bounded_number_of_chunks_in_flight() throws IOException {
+        offerSnapshot();
+        worker.advanceTime(SECOND);
+        assertSnapshotReceivedIntact();
+        assertThat(wire.transferredBytes).isEqualTo(BYTES);
+        assertThat(wire.maxBytesInFlight)
                 .isLessThanOrEqualTo((long) SnapshotFetcher.OUTSTANDING_CHUNKS * SnapshotSender.MAX_CHUNK_BYTES);
-        assertThat(wire.signsOfLife).isPositive();
+        assertThat(wire.progressReports).isPositive();
     }
 
     @Test
-    void after_a_broken_connection_only_the_rest_is_fetched() throws IOException {
-        fetchNineTenths();
-        wire.mend();
-        worker.pass(SECOND);
-        onlyTheRestIsFetched(0);
+    void transfer_resumes_after_a_broken_connection() throws IOException {
+        disconnectAfter90Percent();
+        wire.restoreConnection();
+        worker.advanceTime(SECOND);
+        assertTransferResumed(0);
     }
 
     @Test
-    void after_a_long_break_and_a_new_offer_only_the_rest_is_fetched() throws IOException {
-        fetchNineTenths();
-        worker.pass(3600 * SECOND);
+    void aborted_transfer_resumes_when_the_snapshot_is_offered_again() throws IOException {
+        disconnectAfter90Percent();
+        worker.advanceTime(3600 * SECOND);
         assertThat(failed).as("aborted transfers").containsExactly(snapshot);
         failed.clear();
-        wire.mend();
-        offer();
-        worker.pass(SECOND);
-        onlyTheRestIsFetched(4 << 20);
+        wire.restoreConnection();
+        offerSnapshot();
+        worker.advanceTime(SECOND);
+        assertTransferResumed(4 << 20);
     }
 
     @Test
-    void after_a_restart_of_the_receiver_only_the_rest_is_fetched() throws IOException {
-        fetchNineTenths();
+    void transfer_resumes_after_a_restart_of_the_receiver() throws IOException {
+        disconnectAfter90Percent();
         worker.close();
         startReceiver(UNLIMITED);
-        wire.mend();
-        offer();
-        worker.pass(SECOND);
-        onlyTheRestIsFetched(4 << 20);
+        wire.restoreConnection();
+        offerSnapshot();
+        worker.advanceTime(SECOND);
+        assertTransferResumed(4 << 20);
     }
 
     @Test
-    void after_a_restart_of_the_sender_only_the_rest_is_fetched() throws IOException {
-        fetchNineTenths();
+    void transfer_resumes_after_a_restart_of_the_sender() throws IOException {
+        disconnectAfter90Percent();
         startSender(UNLIMITED);
-        wire.mend();
-        worker.pass(SECOND);
-        onlyTheRestIsFetched(0);
+        wire.restoreConnection();
+        worker.advanceTime(SECOND);
+        assertTransferResumed(0);
     }
 
     @Test
-    void a_newer_snapshot_is_fetched_from_its_beginning_and_nothing_of_the_older_stays() throws IOException {
-        fetchNineTenths();
+    void newer_snapshot_replaces_a_partially_fetched_one() throws IOException {
+        disconnectAfter90Percent();
         worker.close();
-        snapshot = take(8, 200, BYTES / 2);
+        snapshot = createSnapshot(8, 200, BYTES / 2);
         startSender(UNLIMITED);
         startReceiver(UNLIMITED);
-        wire.mend();
-        offer();
-        worker.pass(SECOND);
-        isHereWhole();
-        assertThat(wire.carriedBytes).isEqualTo(BYTES / 2);
+        wire.restoreConnection();
+        offerSnapshot();
+        worker.advanceTime(SECOND);
+        assertSnapshotReceivedIntact();
+        assertThat(wire.transferredBytes).isEqualTo(BYTES / 2);
     }
 
     @Test
-    void a_damaged_chunk_is_fetched_again_and_at_once() throws IOException {
+    void corrupt_chunk_is_fetched_again_without_waiting_for_a_timeout() throws IOException {
         long[] count = {0};
-        wire.onChunk = chunk -> ++count[0] % 7 == 0 ? damaged(chunk) : chunk;
-        offer();
-        worker.pass(3 * ELECTION_TIMEOUT); // This is shorter than the chunk timeout.
-        isHereWhole();
-        assertThat(wire.carriedBytes).isGreaterThan(BYTES);
+        wire.onChunk = chunk -> ++count[0] % 7 == 0 ? corruptChunk(chunk) : chunk;
+        offerSnapshot();
+        worker.advanceTime(3 * ELECTION_TIMEOUT); // This is shorter than the chunk timeout.
+        assertSnapshotReceivedIntact();
+        assertThat(wire.transferredBytes).isGreaterThan(BYTES);
     }
 
-    private static SnapshotChunk damaged(SnapshotChunk chunk) {
+    private static SnapshotChunk corruptChunk(SnapshotChunk chunk) {
         ByteBuffer copy = ByteBuffer.allocate(chunk.data().remaining());
         copy.put(chunk.data().duplicate()).flip();
         copy.put(copy.limit() / 2, (byte) (copy.get(copy.limit() / 2) ^ 1));
@@ -272,32 +274,32 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void when_nothing_but_damage_comes_the_attempt_ends() {
-        wire.onChunk = SnapshotTransferTest::damaged;
-        offer();
-        worker.pass(60 * SECOND);
+    void transfer_is_aborted_if_all_chunks_are_corrupt() {
+        wire.onChunk = SnapshotTransferTest::corruptChunk;
+        offerSnapshot();
+        worker.advanceTime(60 * SECOND);
         assertThat(failed).containsExactly(snapshot);
-        assertThat(wire.carriedBytes).isLessThan(2L * BYTES);
+        assertThat(wire.transferredBytes).isLessThan(2L * BYTES);
     }
 
     @Test
-    void bytes_that_rot_on_the_receivers_disk_are_noticed_and_fetched_again() throws IOException {
-        fetchNineTenths();
-        restartWithRot();
-        isHereWhole();
-        assertThat(wire.carriedBytes).isEqualTo(BYTES);
+    void partial_snapshot_that_is_corrupted_on_disk_is_fetched_again() throws IOException {
+        disconnectAfter90Percent();
+        corruptPartialFileAndRestart();
+        assertSnapshotReceivedIntact();
+        assertThat(wire.transferredBytes).isEqualTo(BYTES);
     }
 
     @Test
-    void what_rots_before_anything_was_noted_is_fetched_again() throws IOException {
+    void partial_snapshot_corrupted_before_its_first_checkpoint_is_fetched_again() throws IOException {
         wire.stopsAfterBytes = BYTES / 4;
-        offer();
-        worker.pass(3 * ELECTION_TIMEOUT);
-        restartWithRot();
-        isHereWhole();
+        offerSnapshot();
+        worker.advanceTime(3 * ELECTION_TIMEOUT);
+        corruptPartialFileAndRestart();
+        assertSnapshotReceivedIntact();
     }
 
-    private void restartWithRot() throws IOException {
+    private void corruptPartialFileAndRestart() throws IOException {
         worker.close();
         String part = receiverDisk.list("snapshot").stream()
                 .filter(name -> name.matches("[0-9a-f]+\\.part"))
@@ -305,83 +307,83 @@ class SnapshotTransferTest {
                 .orElseThrow();
         receiverDisk.open("snapshot/" + part, false).write(ByteBuffer.wrap(new byte[64]), 1000);
         startReceiver(UNLIMITED);
-        wire.mend();
-        offer();
-        worker.pass(SECOND);
+        wire.restoreConnection();
+        offerSnapshot();
+        worker.advanceTime(SECOND);
     }
 
     @Test
-    void however_long_it_takes_a_transfer_that_moves_is_never_given_up() throws IOException {
+    void slow_transfer_is_not_aborted_while_it_makes_progress() throws IOException {
         wire.bytesPerSecond = 10_000; // A full-size chunk takes 26 s at this rate, and the chunk timeout is 0.6 s.
-        offer();
-        worker.pass(2 * BYTES / wire.bytesPerSecond * SECOND);
-        isHereWhole();
-        assertThat(wire.carriedBytes).as("bytes sent, including retries").isLessThan(BYTES * 11L / 10);
+        offerSnapshot();
+        worker.advanceTime(2 * BYTES / wire.bytesPerSecond * SECOND);
+        assertSnapshotReceivedIntact();
+        assertThat(wire.transferredBytes).as("bytes sent, including retries").isLessThan(BYTES * 11L / 10);
     }
 
     @Test
-    void one_that_does_not_move_is_given_up() {
+    void stalled_transfer_is_aborted() {
         wire.broken = true;
-        offer();
-        worker.pass(10 * SECOND);
+        offerSnapshot();
+        worker.advanceTime(10 * SECOND);
         assertThat(failed).isEmpty();
-        worker.pass(10 * SECOND);
+        worker.advanceTime(10 * SECOND);
         assertThat(failed).containsExactly(snapshot);
     }
 
     @Test
-    void the_receiver_takes_no_more_than_it_is_allowed() throws IOException {
+    void receiver_observes_its_bandwidth_limit() throws IOException {
         startReceiver(1 << 20);
-        isThrottledTo(1 << 20);
+        assertThrottledTo(1 << 20);
     }
 
     @Test
-    void the_sender_gives_no_more_than_it_is_allowed_and_nothing_twice() throws IOException {
+    void sender_observes_its_bandwidth_limit_and_sends_each_chunk_once() throws IOException {
         startSender(1 << 20);
-        isThrottledTo(1 << 20);
-        assertThat(wire.carriedBytes).isEqualTo(BYTES);
+        assertThrottledTo(1 << 20);
+        assertThat(wire.transferredBytes).isEqualTo(BYTES);
     }
 
     @Test
-    void what_waits_for_its_turn_is_not_given_twice_to_whoever_is_impatient() throws IOException {
+    void duplicate_requests_for_a_throttled_chunk_are_served_once() throws IOException {
         startSender(1000);
-        List<Long> given = new ArrayList<>();
+        List<Long> servedOffsets = new ArrayList<>();
         wire.onChunk = chunk -> {
-            given.add(chunk.offset());
+            servedOffsets.add(chunk.offset());
             return chunk;
         };
         for (long offset : new long[] {0, 1000, 1000, 1000}) {
-            sender.onFetch(new FetchSnapshotChunk(RECEIVER, SENDER, snapshot.id(), offset, 1000));
+            sender.onChunkRequest(new FetchSnapshotChunk(RECEIVER, SENDER, snapshot.id(), offset, 1000));
         }
-        worker.pass(10 * SECOND);
-        assertThat(given).containsExactly(0L, 1000L);
+        worker.advanceTime(10 * SECOND);
+        assertThat(servedOffsets).containsExactly(0L, 1000L);
     }
 
-    private void isThrottledTo(long bytesPerSecond) throws IOException {
-        offer();
+    private void assertThrottledTo(long bytesPerSecond) throws IOException {
+        offerSnapshot();
         for (int second = 1; second < BYTES / bytesPerSecond; second++) {
-            worker.pass(SECOND);
-            assertThat(wire.carriedBytes)
+            worker.advanceTime(SECOND);
+            assertThat(wire.transferredBytes)
                     .as("after %d s", second)
                     .isBetween(
                             (second - 1) * bytesPerSecond,
                             second * bytesPerSecond + 2L * SnapshotSender.MAX_CHUNK_BYTES);
         }
         assertThat(received).isEmpty();
-        worker.pass(2 * SECOND);
-        isHereWhole();
+        worker.advanceTime(2 * SECOND);
+        assertSnapshotReceivedIntact();
     }
 
     @Test
-    void what_was_being_taken_or_fetched_leaves_nothing_behind() throws IOException {
+    void unfinished_snapshot_files_are_deleted_on_close_and_after_a_crash() throws IOException {
         try (SnapshotStore store = SnapshotDirectory.open(senderDisk, "snapshot")) {
             SnapshotMeta draft = new SnapshotMeta(9, new EntryId(3, 300), Configuration.empty(), 0, 0, 0);
             try (SnapshotStore.Draft taken = store.create(draft)) {
                 taken.stream().write(new byte[1 << 20]);
             }
             assertThat(senderDisk.list("snapshot")).hasSize(2);
-            SnapshotStore.Draft left = store.create(draft); // The draft is never closed, which simulates a crash.
-            left.stream().write(new byte[1 << 20]);
+            SnapshotStore.Draft abandoned = store.create(draft); // The draft is never closed, which simulates a crash.
+            abandoned.stream().write(new byte[1 << 20]);
             assertThat(senderDisk.list("snapshot")).hasSize(3);
         }
         try (SnapshotStore store = SnapshotDirectory.open(senderDisk, "snapshot")) {

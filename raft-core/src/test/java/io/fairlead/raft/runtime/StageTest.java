@@ -21,20 +21,20 @@ class StageTest {
         worker.close();
     }
 
-    private static final class Numbered extends Stage.Queued {
+    private static final class NumberedItem extends Stage.Queued {
         private final int number;
 
-        Numbered(int number) {
+        NumberedItem(int number) {
             this.number = number;
         }
     }
 
     private static int numberOf(Object item) {
-        return item instanceof Numbered numbered ? numbered.number : (Integer) item;
+        return item instanceof NumberedItem numbered ? numbered.number : (Integer) item;
     }
 
     @Test
-    void what_piles_up_is_one_batch_in_the_order_in_which_it_came() throws InterruptedException {
+    void queued_items_are_handled_in_order_in_batches_of_limited_size() throws InterruptedException {
         List<List<Integer>> batches = new ArrayList<>();
         CountDownLatch handled = new CountDownLatch(10_000);
         CountDownLatch go = new CountDownLatch(1);
@@ -51,7 +51,7 @@ class StageTest {
         });
         List<Integer> expected = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
-            stage.offer(i % 2 == 0 ? i : new Numbered(i));
+            stage.offer(i % 2 == 0 ? i : new NumberedItem(i));
             expected.add(i);
         }
         go.countDown();
@@ -62,29 +62,29 @@ class StageTest {
     }
 
     @Test
-    void turns_on_two_workers_never_meet_and_handle_everything_in_order() throws InterruptedException {
+    void batches_on_two_workers_never_overlap_and_keep_the_item_order() throws InterruptedException {
         int count = 100_000;
         CountDownLatch handled = new CountDownLatch(count);
-        AtomicBoolean inTurn = new AtomicBoolean();
-        AtomicInteger here = new AtomicInteger();
+        AtomicBoolean inBatch = new AtomicBoolean();
+        AtomicInteger batchesOnOtherWorker = new AtomicInteger();
         int granted = 0;
         AtomicInteger ended = new AtomicInteger();
         List<Integer> order = new ArrayList<>();
-        List<String> wrong = Collections.synchronizedList(new ArrayList<>());
+        List<String> violations = Collections.synchronizedList(new ArrayList<>());
         Worker other = ThreadWorker.start("other");
         Stage<Integer> stage = new Stage<>(worker, batch -> {
-            if (!inTurn.compareAndSet(false, true)) {
-                wrong.add("two batches overlap");
+            if (!inBatch.compareAndSet(false, true)) {
+                violations.add("two batches overlap");
             }
             if (other.isCurrent()) {
-                here.incrementAndGet();
+                batchesOnOtherWorker.incrementAndGet();
             }
             order.addAll(batch);
-            inTurn.set(false);
+            inBatch.set(false);
             batch.forEach(item -> handled.countDown());
         });
         for (int i = 0; i < count; i++) {
-            stage.leave(i);
+            stage.offerWithoutWakeUp(i);
             // The first call always succeeds, because no batch is scheduled yet.
             if (i % 2 == 0 && stage.scheduleOn(other, ended::incrementAndGet)) {
                 granted++;
@@ -93,28 +93,28 @@ class StageTest {
             }
         }
         handled.await();
-        CountDownLatch behindAll = new CountDownLatch(1);
-        other.execute(behindAll::countDown); // Wait for any remaining empty batch on the other worker.
-        behindAll.await();
+        CountDownLatch drained = new CountDownLatch(1);
+        other.execute(drained::countDown); // Wait for any remaining empty batch on the other worker.
+        drained.await();
         other.close();
-        assertThat(wrong).isEmpty();
+        assertThat(violations).isEmpty();
         assertThat(order).isEqualTo(IntStream.range(0, count).boxed().toList());
-        assertThat(here).hasPositiveValue();
+        assertThat(batchesOnOtherWorker).hasPositiveValue();
         assertThat(ended).hasValue(granted);
     }
 
     @Test
-    void nothing_of_what_several_threads_offer_is_lost_or_out_of_their_order() throws InterruptedException {
-        int each = 50_000;
-        CountDownLatch handled = new CountDownLatch(3 * each);
+    void items_from_several_threads_are_all_handled_in_each_threads_order() throws InterruptedException {
+        int itemsPerThread = 50_000;
+        CountDownLatch handled = new CountDownLatch(3 * itemsPerThread);
         int[] last = {-1, -1, -1};
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         Stage<Object> stage = new Stage<>(worker, batch -> {
             for (Object item : batch) {
                 int from = numberOf(item) % 3;
                 int number = numberOf(item) / 3;
                 if (number != last[from] + 1) {
-                    wrong.add(number + " of " + from + " after " + last[from]);
+                    violations.add(number + " of " + from + " after " + last[from]);
                 }
                 last[from] = number;
                 handled.countDown();
@@ -123,26 +123,26 @@ class StageTest {
         for (int t = 0; t < 3; t++) {
             int from = t;
             new Thread(() -> {
-                        for (int i = 0; i < each; i++) {
-                            stage.offer(new Numbered(3 * i + from));
+                        for (int i = 0; i < itemsPerThread; i++) {
+                            stage.offer(new NumberedItem(3 * i + from));
                         }
                     })
                     .start();
         }
         handled.await();
-        assertThat(wrong).isEmpty();
-        assertThat(last).containsOnly(each - 1);
+        assertThat(violations).isEmpty();
+        assertThat(last).containsOnly(itemsPerThread - 1);
     }
 
     @Test
-    void what_is_left_waits_for_the_next_turn_and_comes_first_in_it() throws InterruptedException {
+    void item_queued_without_a_wake_up_is_handled_first_in_the_next_batch() throws InterruptedException {
         List<List<Object>> batches = new ArrayList<>();
         CountDownLatch handled = new CountDownLatch(1);
         Stage<Object> stage = new Stage<>(worker, batch -> {
             batches.add(List.copyOf(batch));
             handled.countDown();
         });
-        stage.leave("report");
+        stage.offerWithoutWakeUp("report");
         CountDownLatch idle = new CountDownLatch(1);
         worker.execute(idle::countDown);
         idle.await();
@@ -154,10 +154,10 @@ class StageTest {
     }
 
     @Test
-    void a_turn_of_the_workers_own_takes_what_was_left_or_nothing() throws InterruptedException {
+    void run_now_calls_the_handler_even_if_the_queue_is_empty() throws InterruptedException {
         List<List<Object>> batches = new ArrayList<>();
         Stage<Object> stage = new Stage<>(worker, batch -> batches.add(List.copyOf(batch)));
-        stage.leave("report");
+        stage.offerWithoutWakeUp("report");
         CountDownLatch done = new CountDownLatch(1);
         worker.execute(() -> {
             stage.runNow();

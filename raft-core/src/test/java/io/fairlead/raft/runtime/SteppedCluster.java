@@ -37,7 +37,7 @@ final class SteppedCluster {
     /** All messages that were sent, in order, whether or not they arrived. */
     final List<RaftMessage> sent = new ArrayList<>();
 
-    /** The messages that {@link #hold} has kept back. */
+    /** The messages that {@link #holdMessages} has kept back. */
     final List<RaftMessage> held = new ArrayList<>();
 
     private final MemoryNetwork network = new MemoryNetwork();
@@ -62,11 +62,11 @@ final class SteppedCluster {
     }
 
     /** Starts a cluster of three members, with member 1 as the leader. */
-    static SteppedCluster ofThree() {
-        return ofThree(settings -> settings);
+    static SteppedCluster startThreeMembers() {
+        return startThreeMembers(settings -> settings);
     }
 
-    static SteppedCluster ofThree(UnaryOperator<RaftConfig.Builder> settings) {
+    static SteppedCluster startThreeMembers(UnaryOperator<RaftConfig.Builder> settings) {
         return new SteppedCluster(3, settings).start();
     }
 
@@ -74,10 +74,10 @@ final class SteppedCluster {
     SteppedCluster start() {
         nodes.values().forEach(SteppedNode::start);
         await("a leader", () -> leader() != 0);
-        pass(ELECTION_TIMEOUT);
+        advanceTime(ELECTION_TIMEOUT);
         if (leader() != 1) {
-            get(node(leader()).group().transferLeadership(1));
-            pass(ELECTION_TIMEOUT);
+            awaitResult(node(leader()).group().transferLeadership(1));
+            advanceTime(ELECTION_TIMEOUT);
         }
         return this;
     }
@@ -110,7 +110,7 @@ final class SteppedCluster {
         long old = leader();
         isolate(old);
         await("another leader", () -> leader() != 0 && leader() != old);
-        pass(ELECTION_TIMEOUT);
+        advanceTime(ELECTION_TIMEOUT);
         return node(leader());
     }
 
@@ -119,12 +119,12 @@ final class SteppedCluster {
         LongStream.rangeClosed(from, to)
                 .mapToObj(node(member)::propose)
                 .toList()
-                .forEach(this::get);
-        settle();
+                .forEach(this::awaitResult);
+        runDueTasks();
     }
 
     /** Waits until all members are running, intact, and have applied the leader's whole log. */
-    void converge() {
+    void awaitConvergence() {
         await(
                 "equal members",
                 () -> leader() != 0
@@ -135,7 +135,7 @@ final class SteppedCluster {
                                                 == node(leader()).status().term()
                                         && node.status().appliedIndex()
                                                 == node(leader()).status().lastIndex()));
-        pass(config.heartbeatInterval()); // An idle loop reads the applier's report with the next heartbeat.
+        advanceTime(config.heartbeatInterval()); // An idle loop reads the applier's report with the next heartbeat.
     }
 
     Transport connect(long member) {
@@ -159,16 +159,16 @@ final class SteppedCluster {
         wire.send(TestCluster.GROUP, message);
     }
 
-    void hold(Predicate<RaftMessage> rule) {
+    void holdMessages(Predicate<RaftMessage> rule) {
         holds = holds.or(rule);
     }
 
-    void drop(Predicate<RaftMessage> rule) {
+    void dropMessages(Predicate<RaftMessage> rule) {
         drops = drops.or(rule);
     }
 
     void isolate(long member) {
-        drop(message -> message.from() == member || message.to() == member);
+        dropMessages(message -> message.from() == member || message.to() == member);
     }
 
     /** Stops dropping and holding messages, and delivers the held ones. */
@@ -179,7 +179,7 @@ final class SteppedCluster {
         held.clear();
     }
 
-    <M extends RaftMessage> List<M> sent(Class<M> type, long from) {
+    <M extends RaftMessage> List<M> messagesSent(Class<M> type, long from) {
         return sent.stream()
                 .filter(message -> type.isInstance(message) && message.from() == from)
                 .map(type::cast)
@@ -187,25 +187,25 @@ final class SteppedCluster {
     }
 
     /** Runs all tasks that are due, without advancing virtual time. */
-    void settle() {
-        time.pass(0);
+    void runDueTasks() {
+        time.advanceTime(0);
     }
 
-    void pass(Duration duration) {
-        time.pass(duration.toNanos());
+    void advanceTime(Duration duration) {
+        time.advanceTime(duration.toNanos());
     }
 
-    void await(String what, BooleanSupplier condition) {
-        settle();
+    void await(String description, BooleanSupplier condition) {
+        runDueTasks();
         for (int steps = 0; !condition.getAsBoolean(); steps++) {
             if (steps == 3_000) {
-                throw new AssertionError("timed out after 30 s of virtual time waiting for " + what);
+                throw new AssertionError("timed out after 30 s of virtual time waiting for " + description);
             }
-            pass(Duration.ofMillis(10));
+            advanceTime(Duration.ofMillis(10));
         }
     }
 
-    <T> T get(CompletionStage<T> stage) {
+    <T> T awaitResult(CompletionStage<T> stage) {
         CompletableFuture<T> future = stage.toCompletableFuture();
         await("a result", future::isDone);
         return future.join();
@@ -213,7 +213,7 @@ final class SteppedCluster {
 
     /** Waits for the exception that the stage must end with. */
     RaftException failureOf(CompletionStage<?> stage) {
-        return get(stage.handle((result, failure) -> {
+        return awaitResult(stage.handle((result, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause instanceof RaftException known) {
                 return known;

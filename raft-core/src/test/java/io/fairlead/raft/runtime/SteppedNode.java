@@ -57,15 +57,15 @@ final class SteppedNode {
     boolean persistent;
 
     /** The corruption that the log reports until its repair ends, or null. */
-    @Nullable Damage damage;
+    @Nullable Damage corruption;
 
     private final SteppedCluster cluster;
     private final Random random;
     private MemoryDisk disk = new MemoryDisk();
     private MemoryStores logs = new MemoryStores();
     private MemoryStores snapshots = new MemoryStores();
-    private ValueList.Saved saved = ValueList.Saved.NOTHING;
-    private @Nullable Run run;
+    private ValueList.SavedState saved = ValueList.SavedState.NOTHING;
+    private @Nullable ProcessRun run;
     private int writesUntilCrash;
 
     SteppedNode(SteppedCluster cluster, long id) {
@@ -79,7 +79,7 @@ final class SteppedNode {
     }
 
     void start(Membership initial) {
-        Run next = new Run();
+        ProcessRun next = new ProcessRun();
         run = next;
         RaftNode node = RaftNode.builder()
                 .clusterId(7)
@@ -99,8 +99,8 @@ final class SteppedNode {
 
     void crash() {
         if (isUp()) {
-            run().isAlive = false;
-            saved = run().machine.saved();
+            currentRun().isAlive = false;
+            saved = currentRun().machine.savedState();
         }
     }
 
@@ -115,8 +115,8 @@ final class SteppedNode {
     }
 
     /** Deletes the new-member marker, so that the member appears to have participated in the group before. */
-    void forgetStanding() throws IOException {
-        new StandingFile(disk, DIRECTORY).delete();
+    void deleteRepairMarker() throws IOException {
+        new RepairStateFile(disk, DIRECTORY).delete();
     }
 
     void loseLog() {
@@ -128,7 +128,7 @@ final class SteppedNode {
     void loseState() {
         crash();
         snapshots = new MemoryStores();
-        saved = ValueList.Saved.NOTHING;
+        saved = ValueList.SavedState.NOTHING;
     }
 
     void loseDisk() {
@@ -139,11 +139,11 @@ final class SteppedNode {
 
     /** Stops a worker from running tasks until it is released. */
     void pause(String worker) {
-        run().worker(worker).isPaused = true;
+        currentRun().worker(worker).isPaused = true;
     }
 
     void resume(String worker) {
-        run().worker(worker).resume();
+        currentRun().worker(worker).resume();
     }
 
     boolean isUp() {
@@ -151,7 +151,7 @@ final class SteppedNode {
     }
 
     RaftGroup<Long> group() {
-        return requireNonNull(run().group);
+        return requireNonNull(currentRun().group);
     }
 
     RaftStatus status() {
@@ -160,11 +160,11 @@ final class SteppedNode {
 
     /** The members whose addresses the transport knows. */
     Set<Long> peers() {
-        return run().peers;
+        return currentRun().peers;
     }
 
     ValueList machine() {
-        return run().machine;
+        return currentRun().machine;
     }
 
     List<Long> values() {
@@ -172,7 +172,7 @@ final class SteppedNode {
     }
 
     CompletableFuture<Long> propose(long value) {
-        return group().propose(TestCluster.add(value)).toCompletableFuture();
+        return group().propose(TestCluster.addCommand(value)).toCompletableFuture();
     }
 
     /** A linearizable read of all values. */
@@ -188,7 +188,7 @@ final class SteppedNode {
     /** The configuration that is recorded for the beginning of the log. */
     Configuration configurationOnDisk() {
         try {
-            return ConfigurationFile.ofBeginning(disk, DIRECTORY)
+            return ConfigurationFile.forLogStart(disk, DIRECTORY)
                     .read()
                     .orElseThrow()
                     .configuration();
@@ -201,12 +201,12 @@ final class SteppedNode {
         return snapshots.openSnapshots(disk, DIRECTORY + "/snapshot");
     }
 
-    private Run run() {
+    private ProcessRun currentRun() {
         return requireNonNull(run);
     }
 
     /** One run of the member's process. After a crash, its writes and messages are discarded. */
-    private final class Run implements Workers, Stores {
+    private final class ProcessRun implements Workers, Stores {
         private final ValueList machine = new ValueList(saved);
         private final Map<String, PausableWorker> workers = new TreeMap<>();
         private final Set<Long> peers = new TreeSet<>();
@@ -214,22 +214,22 @@ final class SteppedNode {
         private @Nullable Worker current;
         private boolean isAlive = true;
 
-        Run() {
+        ProcessRun() {
             machine.savesAlways = persistent;
         }
 
         /**
          * Records a durable write, or injects a crash or error instead. Returns whether the write should be performed.
          */
-        private boolean write(String what) throws IOException {
+        private boolean attemptWrite(String description) throws IOException {
             if (isAlive && writesUntilCrash > 0 && --writesUntilCrash == 0) {
                 crash();
             }
-            if (isAlive && failingWrites.test(what)) {
-                throw new IOException("injected error: " + what);
+            if (isAlive && failingWrites.test(description)) {
+                throw new IOException("injected error: " + description);
             }
             if (isAlive) {
-                writes.add(what);
+                writes.add(description);
             }
             return isAlive;
         }
@@ -322,7 +322,7 @@ final class SteppedNode {
         private final class CrashingLog implements LogStore {
             private final LogStore synced = syncedLog();
             private final Recovered found = synced.recovered();
-            private final @Nullable Damage foundDamage = damage;
+            private final @Nullable Damage foundCorruption = corruption;
             private final List<Write> unsynced = new ArrayList<>();
 
             @Override
@@ -335,7 +335,7 @@ final class SteppedNode {
                         found.configurations(),
                         found.tail(),
                         found.acknowledgedIndex(),
-                        foundDamage);
+                        foundCorruption);
             }
 
             @Override
@@ -345,7 +345,7 @@ final class SteppedNode {
 
             @Override
             public void sync() throws IOException {
-                if (write("sync")) {
+                if (attemptWrite("sync")) {
                     for (Write write : unsynced) {
                         synced.append(write);
                     }
@@ -355,20 +355,20 @@ final class SteppedNode {
 
             @Override
             public void compact(long firstIndex) throws IOException {
-                if (write("compact")) {
+                if (attemptWrite("compact")) {
                     synced.compact(firstIndex);
                 }
             }
 
             @Override
             public void beginRepair() throws IOException {
-                write("begin repair");
+                attemptWrite("begin repair");
             }
 
             @Override
             public void endRepair() throws IOException {
-                if (write("end repair")) {
-                    damage = null;
+                if (attemptWrite("end repair")) {
+                    corruption = null;
                 }
             }
 
@@ -395,14 +395,14 @@ final class SteppedNode {
         private final class CrashingDisk implements Disk {
             @Override
             public void rename(String from, String to) throws IOException {
-                if (write("write " + nameOf(to))) {
+                if (attemptWrite("write " + nameOf(to))) {
                     disk.rename(from, to);
                 }
             }
 
             @Override
             public void delete(String path) throws IOException {
-                if (path.endsWith(".tmp") || write("delete " + nameOf(path))) {
+                if (path.endsWith(".tmp") || attemptWrite("delete " + nameOf(path))) {
                     disk.delete(path);
                 }
             }

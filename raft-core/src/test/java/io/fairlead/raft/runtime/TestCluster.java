@@ -35,15 +35,15 @@ final class TestCluster implements AutoCloseable {
 
     final MemoryNetwork network = new MemoryNetwork();
     final RaftConfig config;
-    final Map<Long, Running> running = new TreeMap<>();
+    final Map<Long, RunningMember> running = new TreeMap<>();
     Metrics metrics = Metrics.NONE;
     private final Map<Long, MemoryDisk> disks = new TreeMap<>();
     private final Map<Long, MemoryStores> stores = new TreeMap<>();
-    final Membership founders;
+    final Membership initialMembers;
     private final @Nullable Path directory;
     private final PacedClock clock = new PacedClock();
 
-    record Running(RaftNode node, RaftGroup<Long> group, Counter counter) {}
+    record RunningMember(RaftNode node, RaftGroup<Long> group, Counter counter) {}
 
     TestCluster(int members, RaftConfig config) {
         this(members, config, null);
@@ -57,7 +57,7 @@ final class TestCluster implements AutoCloseable {
         for (long id = 1; id <= members; id++) {
             voters.add(Member.of(id, "member-" + id));
         }
-        founders = new Membership(voters, List.of());
+        initialMembers = new Membership(voters, List.of());
     }
 
     static RaftConfig.Builder quickConfig() {
@@ -68,11 +68,11 @@ final class TestCluster implements AutoCloseable {
                 .shutdownPatience(Duration.ofSeconds(5));
     }
 
-    static TestCluster started(int members, RaftConfig config) {
-        return started(members, config, null);
+    static TestCluster startCluster(int members, RaftConfig config) {
+        return startCluster(members, config, null);
     }
 
-    static TestCluster started(int members, RaftConfig config, @Nullable Path directory) {
+    static TestCluster startCluster(int members, RaftConfig config, @Nullable Path directory) {
         TestCluster cluster = new TestCluster(members, config, directory);
         for (long id = 1; id <= members; id++) {
             cluster.start(id);
@@ -80,11 +80,11 @@ final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    Running start(long id) {
-        return start(id, founders, 0);
+    RunningMember start(long id) {
+        return start(id, initialMembers, 0);
     }
 
-    Running start(long id, Membership initial, int ballast) {
+    RunningMember start(long id, Membership initial, int paddingBytes) {
         RaftNode.Builder builder = RaftNode.builder()
                 .clusterId(7)
                 .memberId(id)
@@ -101,10 +101,10 @@ final class TestCluster implements AutoCloseable {
         }
         RaftNode node = builder.build();
         Counter counter = new Counter();
-        counter.ballast = ballast;
+        counter.paddingBytes = paddingBytes;
         RaftGroup<Long> group = open(node, initial, counter);
         node.start();
-        Running started = new Running(node, group, counter);
+        RunningMember started = new RunningMember(node, group, counter);
         running.put(id, started);
         return started;
     }
@@ -124,30 +124,30 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Deletes all stored data of a stopped member. */
-    void wipe(long id) {
+    void wipeStorage(long id) {
         disks.remove(id);
         stores.remove(id);
     }
 
     /** Waits for a leader and returns its ID. If several members claim to lead, the highest term wins. */
     long leader() {
-        return leaderAfter(0);
+        return awaitLeaderAfterTerm(0);
     }
 
     /** Waits for a leader in a term later than {@code term}, and returns its ID. */
-    long leaderAfter(long term) {
+    long awaitLeaderAfterTerm(long term) {
         AtomicLong leader = new AtomicLong();
         await(() -> {
-            leader.set(leaderOf(term));
+            leader.set(findLeaderAfterTerm(term));
             return leader.get() != 0;
         });
         return leader.get();
     }
 
-    private long leaderOf(long afterTerm) {
+    private long findLeaderAfterTerm(long afterTerm) {
         long leader = 0;
         long newest = afterTerm;
-        for (Map.Entry<Long, Running> each : running.entrySet()) {
+        for (Map.Entry<Long, RunningMember> each : running.entrySet()) {
             RaftStatus status = each.getValue().group().status();
             if (status.role() == Role.LEADER && status.term() > newest) {
                 newest = status.term();
@@ -158,10 +158,10 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Runs a request on the current leader, and retries it if the leader has changed. */
-    <T> T atLeader(Function<RaftGroup<Long>, CompletionStage<T>> request) {
+    <T> T callLeader(Function<RaftGroup<Long>, CompletionStage<T>> request) {
         while (true) {
             try {
-                return get(request.apply(group(leader())));
+                return awaitResult(request.apply(group(leader())));
             } catch (NotAcceptedException e) {
                 if (e.reason() != Refusal.NOT_LEADER) {
                     throw e;
@@ -176,7 +176,7 @@ final class TestCluster implements AutoCloseable {
      */
     void awaitAllFollowers() {
         await(() -> {
-            List<FollowerStatus> followers = atLeader(RaftGroup::followers);
+            List<FollowerStatus> followers = callLeader(RaftGroup::followers);
             return followers.size() == running.size() - 1
                     && followers.stream().allMatch(follower -> follower.whole() && follower.matchIndex() > 0);
         });
@@ -227,11 +227,11 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    static ByteBuffer add(long amount) {
+    static ByteBuffer addCommand(long amount) {
         return ByteBuffer.allocate(8).putLong(0, amount);
     }
 
-    static <T> T get(CompletionStage<T> stage) {
+    static <T> T awaitResult(CompletionStage<T> stage) {
         failIfInterrupted();
         try {
             return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -248,10 +248,10 @@ final class TestCluster implements AutoCloseable {
     @Override
     public void close() {
         List<CompletableFuture<Void>> closing = new ArrayList<>();
-        for (Running each : running.values()) {
+        for (RunningMember each : running.values()) {
             closing.add(each.node().beginClose(Duration.ZERO));
         }
-        closing.forEach(TestCluster::get);
+        closing.forEach(TestCluster::awaitResult);
         running.values().forEach(each -> each.node().close());
     }
 }

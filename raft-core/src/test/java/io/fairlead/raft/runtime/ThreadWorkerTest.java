@@ -30,7 +30,7 @@ class ThreadWorkerTest {
             worker.execute(() -> ran.add(Thread.currentThread().getName() + number));
         }
         worker.execute(() -> done.complete(null));
-        TestCluster.get(done);
+        TestCluster.awaitResult(done);
         assertThat(ran).hasSize(1000).startsWith("test-worker0", "test-worker1").endsWith("test-worker999");
     }
 
@@ -67,18 +67,18 @@ class ThreadWorkerTest {
             });
             busy.run();
         });
-        TestCluster.get(done);
+        TestCluster.awaitResult(done);
         assertThat(ran).containsExactly(1, 2);
     }
 
     @Test
-    void a_task_that_fails_stops_nothing_but_itself() {
+    void failing_task_does_not_stop_the_worker() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         worker.execute(() -> {
             throw new IllegalStateException("on purpose");
         });
         worker.execute(() -> done.complete(null));
-        TestCluster.get(done);
+        TestCluster.awaitResult(done);
     }
 
     @Test
@@ -92,7 +92,7 @@ class ThreadWorkerTest {
             worker.execute(lateTasks::incrementAndGet);
             closed.complete(null);
         });
-        TestCluster.get(closed);
+        TestCluster.awaitResult(closed);
 
         worker.close(); // Called from another thread, close() waits until the worker's thread has ended.
 
@@ -100,8 +100,8 @@ class ThreadWorkerTest {
     }
 
     @Test
-    void a_stage_handles_what_has_queued_as_one_batch() {
-        CompletableFuture<Void> goOn = new CompletableFuture<>();
+    void stage_handles_queued_items_as_one_batch() {
+        CompletableFuture<Void> resume = new CompletableFuture<>();
         CompletableFuture<Void> done = new CompletableFuture<>();
         List<Integer> sizes = new ArrayList<>();
         Stage<Integer> stage = new Stage<>(worker, batch -> {
@@ -110,29 +110,29 @@ class ThreadWorkerTest {
                 done.complete(null);
             }
         });
-        worker.execute(goOn::join);
+        worker.execute(resume::join);
         for (int i = 0; i < 10; i++) {
             stage.offer(i);
         }
-        goOn.complete(null);
-        TestCluster.get(done);
+        resume.complete(null);
+        TestCluster.awaitResult(done);
         assertThat(sizes).containsExactly(10);
     }
 
     @Test
-    void a_stage_loses_nothing_that_many_threads_offer() throws InterruptedException {
+    void stage_handles_all_items_from_concurrent_producers() throws InterruptedException {
         int threads = 4;
-        int each = 20_000;
-        CountDownLatch handled = new CountDownLatch(threads * each);
-        AtomicInteger atOnce = new AtomicInteger();
+        int itemsPerThread = 20_000;
+        CountDownLatch handled = new CountDownLatch(threads * itemsPerThread);
+        AtomicInteger concurrentBatches = new AtomicInteger();
         Stage<Integer> stage = new Stage<>(worker, batch -> {
-            assertThat(atOnce.incrementAndGet()).isEqualTo(1);
+            assertThat(concurrentBatches.incrementAndGet()).isEqualTo(1);
             batch.forEach(item -> handled.countDown());
-            atOnce.decrementAndGet();
+            concurrentBatches.decrementAndGet();
         });
         for (int t = 0; t < threads; t++) {
             new Thread(() -> {
-                        for (int i = 0; i < each; i++) {
+                        for (int i = 0; i < itemsPerThread; i++) {
                             stage.offer(i);
                         }
                     })

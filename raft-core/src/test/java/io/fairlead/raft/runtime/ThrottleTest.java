@@ -12,20 +12,20 @@ class ThrottleTest {
     private final Throttle throttle = new Throttle(1000, clock);
 
     @Test
-    void each_waits_until_what_was_booked_before_has_had_its_time() {
-        assertThat(throttle.book(1000)).isZero();
-        assertThat(throttle.book(500)).isEqualTo(SECOND);
-        assertThat(throttle.book(1)).isEqualTo(3 * SECOND / 2);
-        clock.pass(SECOND);
-        assertThat(throttle.book(1000)).isEqualTo(SECOND / 2 + SECOND / 1000);
+    void bandwidth_reservation_waits_for_earlier_reservations() {
+        assertThat(throttle.reserveBytes(1000)).isZero();
+        assertThat(throttle.reserveBytes(500)).isEqualTo(SECOND);
+        assertThat(throttle.reserveBytes(1)).isEqualTo(3 * SECOND / 2);
+        clock.advanceTime(SECOND);
+        assertThat(throttle.reserveBytes(1000)).isEqualTo(SECOND / 2 + SECOND / 1000);
     }
 
     @Test
-    void what_was_not_used_is_not_saved_up() {
-        throttle.book(1000);
-        clock.pass(60 * SECOND);
+    void unused_bandwidth_does_not_accumulate() {
+        throttle.reserveBytes(1000);
+        clock.advanceTime(60 * SECOND);
         assertThat(throttle.backlogNanos()).isZero();
-        assertThat(throttle.book(1000)).isZero();
-        assertThat(throttle.book(1000)).isEqualTo(SECOND);
+        assertThat(throttle.reserveBytes(1000)).isZero();
+        assertThat(throttle.reserveBytes(1000)).isEqualTo(SECOND);
     }
 }

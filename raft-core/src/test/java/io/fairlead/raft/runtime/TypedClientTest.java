@@ -1,6 +1,6 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -82,7 +82,7 @@ class TypedClientTest {
         }
     }
 
-    private final Membership alone = Membership.of(Member.of(1, "one"));
+    private final Membership singleVoter = Membership.of(Member.of(1, "one"));
 
     private static RaftNode node() {
         return RaftNode.builder()
@@ -96,29 +96,29 @@ class TypedClientTest {
     }
 
     @Test
-    void objects_are_proposed_and_answered() {
+    void typed_command_returns_a_typed_result() {
         try (RaftNode node = node()) {
-            RaftGroup<Balance> group = node.openGroup(1, alone, new Bank());
+            RaftGroup<Balance> group = node.openGroup(1, singleVoter, new Bank());
             node.start();
             TypedClient<Deposit, Balance> bank = TypedClient.of(group, Deposit.CODEC);
 
-            get(bank.propose(new Deposit("ann", 500)));
+            awaitResult(bank.propose(new Deposit("ann", 500)));
 
-            assertThat(get(bank.propose(new Deposit("ann", 20)))).isEqualTo(new Balance(520));
+            assertThat(awaitResult(bank.propose(new Deposit("ann", 20)))).isEqualTo(new Balance(520));
         }
     }
 
     @Test
-    void answers_that_sessions_keep_are_objects_too() {
+    void typed_results_work_with_sessions_and_snapshots() {
         try (RaftNode node = node()) {
-            SessionGroup<Balance> group = node.openGroup(1, alone, new Bank(), SessionConfig.of(Balance.CODEC));
+            SessionGroup<Balance> group = node.openGroup(1, singleVoter, new Bank(), SessionConfig.of(Balance.CODEC));
             node.start();
-            TypedClient<Deposit, Balance> bank = TypedClient.of(get(group.openSession()), Deposit.CODEC);
-            get(bank.propose(new Deposit("ann", 500)));
+            TypedClient<Deposit, Balance> bank = TypedClient.of(awaitResult(group.openSession()), Deposit.CODEC);
+            awaitResult(bank.propose(new Deposit("ann", 500)));
 
-            get(group.takeSnapshot());
+            awaitResult(group.takeSnapshot());
 
-            assertThat(get(bank.propose(new Deposit("ann", 20)))).isEqualTo(new Balance(520));
+            assertThat(awaitResult(bank.propose(new Deposit("ann", 20)))).isEqualTo(new Balance(520));
         }
     }
 }

@@ -13,13 +13,13 @@ import java.util.stream.LongStream;
 /** A state machine that lists the values of its commands, so that a lost, repeated or reordered command is visible. */
 final class ValueList implements StateMachine<Long> {
     /** The state that a persistent state machine has on disk. */
-    record Saved(long index, List<Long> values) {
-        static final Saved NOTHING = new Saved(0, List.of());
+    record SavedState(long index, List<Long> values) {
+        static final SavedState NOTHING = new SavedState(0, List.of());
     }
 
     final List<Long> values;
     private long index;
-    private Saved saved;
+    private SavedState saved;
 
     /** Runs before each command. */
     Runnable beforeApply = () -> {};
@@ -32,7 +32,7 @@ final class ValueList implements StateMachine<Long> {
 
     boolean isClosed;
 
-    ValueList(Saved saved) {
+    ValueList(SavedState saved) {
         this.saved = saved;
         values = new ArrayList<>(saved.values());
         index = saved.index();
@@ -40,10 +40,10 @@ final class ValueList implements StateMachine<Long> {
 
     /** Makes the current state survive a crash. */
     void save() {
-        saved = new Saved(index, List.copyOf(values));
+        saved = new SavedState(index, List.copyOf(values));
     }
 
-    Saved saved() {
+    SavedState savedState() {
         if (savesAlways && saved.index() != index) {
             save();
         }
@@ -67,7 +67,7 @@ final class ValueList implements StateMachine<Long> {
 
     @Override
     public long durableIndex() {
-        return saved().index();
+        return savedState().index();
     }
 
     @Override

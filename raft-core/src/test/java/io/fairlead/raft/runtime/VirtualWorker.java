@@ -53,7 +53,7 @@ final class VirtualWorker implements Worker, Clock {
     }
 
     /** Advances virtual time by {@code nanos}, and runs the tasks that become due. */
-    void pass(long nanos) {
+    void advanceTime(long nanos) {
         long end = now + nanos;
         while (!tasks.isEmpty() && tasks.peek().at <= end) {
             Task next = tasks.remove();

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.add;
-import static io.fairlead.raft.runtime.TestCluster.get;
+import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Consistency;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Waiting for a result on the thread that must produce it fails at once, and the group keeps working. */
 class WaitingOnRaftThreadsTest {
-    private static final Membership ALONE = new Membership(List.of(Member.of(1, "one")), List.of());
+    private static final Membership SINGLE_VOTER = new Membership(List.of(Member.of(1, "one")), List.of());
 
     private final RaftNode node = RaftNode.builder()
             .clusterId(7)
@@ -37,15 +37,15 @@ class WaitingOnRaftThreadsTest {
             .loops(1)
             .build();
     private final SessionGroup<Long> sessions =
-            node.openGroup(2, ALONE, new Counter(), SessionConfig.of(ResultCodec.LONG));
-    private final RaftGroup<Long> group = node.openGroup(1, ALONE, new Counter());
+            node.openGroup(2, SINGLE_VOTER, new Counter(), SessionConfig.of(ResultCodec.LONG));
+    private final RaftGroup<Long> group = node.openGroup(1, SINGLE_VOTER, new Counter());
     private Session<Long> session;
 
     @BeforeEach
     void start() {
         node.start();
-        get(group.propose(add(0)));
-        session = get(sessions.openSession());
+        awaitResult(group.propose(addCommand(0)));
+        session = awaitResult(sessions.openSession());
     }
 
     @AfterEach
@@ -53,7 +53,7 @@ class WaitingOnRaftThreadsTest {
         node.close();
     }
 
-    private static Object resultOf(Callable<?> work) {
+    private static Object resultOrException(Callable<?> work) {
         try {
             return work.call();
         } catch (Exception e) {
@@ -61,38 +61,38 @@ class WaitingOnRaftThreadsTest {
         }
     }
 
-    private Object inListener(Callable<?> work) {
+    private Object runInListener(Callable<?> work) {
         CompletableFuture<Object> result = new CompletableFuture<>();
         group.addListener(new RaftListener() {
             @Override
             public void onLeaderReady(long term) {
                 if (!result.isDone()) {
-                    result.complete(resultOf(work));
+                    result.complete(resultOrException(work));
                 }
             }
         });
-        return get(result);
+        return awaitResult(result);
     }
 
-    private Object onApplyThread(Callable<?> work) {
-        return get(group.read(Consistency.LINEARIZABLE, () -> resultOf(work)));
+    private Object runOnApplyThread(Callable<?> work) {
+        return awaitResult(group.read(Consistency.LINEARIZABLE, () -> resultOrException(work)));
     }
 
     private static <T> T join(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }
 
-    private List<Callable<?>> waitsForTheApplyThread() {
+    private List<Callable<?>> callsThatNeedTheApplyThread() {
         return List.of(
-                () -> join(group.propose(add(1))),
-                () -> group.propose(add(1)).toCompletableFuture().get(),
-                () -> group.propose(add(1)).toCompletableFuture().get(1, TimeUnit.DAYS),
-                () -> join(group.propose(add(1)).thenApply(sum -> sum).thenApply(sum -> sum)),
+                () -> join(group.propose(addCommand(1))),
+                () -> group.propose(addCommand(1)).toCompletableFuture().get(),
+                () -> group.propose(addCommand(1)).toCompletableFuture().get(1, TimeUnit.DAYS),
+                () -> join(group.propose(addCommand(1)).thenApply(sum -> sum).thenApply(sum -> sum)),
                 () -> join(group.read(Consistency.LINEARIZABLE, () -> 1)),
                 () -> join(group.readBarrier(Consistency.LINEARIZABLE)),
                 () -> join(group.takeSnapshot()),
-                () -> join(session.propose(add(1))),
-                () -> join(sessions.propose(add(1))),
+                () -> join(session.propose(addCommand(1))),
+                () -> join(sessions.propose(addCommand(1))),
                 () -> join(sessions.openSession()),
                 () -> group.stopped().join(),
                 () -> {
@@ -105,48 +105,48 @@ class WaitingOnRaftThreadsTest {
                 });
     }
 
-    private void assertRefused(Object result) {
+    private void assertDeadlockPrevented(Object result) {
         assertThat(result)
                 .isInstanceOfSatisfying(
                         IllegalStateException.class,
                         refusal -> assertThat(refusal).hasMessageContaining("would never end"));
-        assertThat(get(group.propose(add(0)))).isNotNegative();
+        assertThat(awaitResult(group.propose(addCommand(0)))).isNotNegative();
     }
 
     @Test
-    void a_listener_cannot_wait_for_a_result() {
-        waitsForTheApplyThread().forEach(wait -> assertRefused(inListener(wait)));
-        assertRefused(inListener(() -> join(group.explain())));
-        assertRefused(inListener(() -> join(group.changeMembership(ALONE, -1))));
+    void blocking_on_a_result_in_a_listener_throws() {
+        callsThatNeedTheApplyThread().forEach(wait -> assertDeadlockPrevented(runInListener(wait)));
+        assertDeadlockPrevented(runInListener(() -> join(group.explain())));
+        assertDeadlockPrevented(runInListener(() -> join(group.changeMembership(SINGLE_VOTER, -1))));
     }
 
     @Test
-    void the_apply_thread_cannot_wait_for_what_it_must_apply() {
-        waitsForTheApplyThread().forEach(wait -> assertRefused(onApplyThread(wait)));
+    void blocking_on_the_apply_thread_throws_if_the_result_needs_that_thread() {
+        callsThatNeedTheApplyThread().forEach(wait -> assertDeadlockPrevented(runOnApplyThread(wait)));
     }
 
     @Test
-    void the_apply_thread_can_wait_for_what_other_threads_produce() {
-        CompletionStage<Long> applied = group.propose(add(5));
-        get(applied);
+    void apply_thread_may_block_on_results_of_other_threads() {
+        CompletionStage<Long> applied = group.propose(addCommand(5));
+        awaitResult(applied);
 
-        assertThat(onApplyThread(() -> join(applied))).isEqualTo(5L);
-        assertThat(onApplyThread(() -> join(applied.thenApplyAsync(sum -> sum + 1))))
+        assertThat(runOnApplyThread(() -> join(applied))).isEqualTo(5L);
+        assertThat(runOnApplyThread(() -> join(applied.thenApplyAsync(sum -> sum + 1))))
                 .isEqualTo(6L);
-        assertThat(onApplyThread(() -> join(group.explain()))).isInstanceOf(List.class);
+        assertThat(runOnApplyThread(() -> join(group.explain()))).isInstanceOf(List.class);
     }
 
     @Test
-    void the_thread_that_reports_failures_cannot_close_the_node() {
+    void closing_the_node_on_the_notifier_thread_throws() {
         CompletableFuture<Object> result = new CompletableFuture<>();
 
         // The consensus thread is busy here, so the callback is attached before the stage completes.
-        inListener(() -> group.explain()
-                .thenRun(() -> result.complete(resultOf(() -> {
+        runInListener(() -> group.explain()
+                .thenRun(() -> result.complete(resultOrException(() -> {
                     node.close();
                     return "closed";
                 }))));
 
-        assertRefused(get(result));
+        assertDeadlockPrevented(awaitResult(result));
     }
 }

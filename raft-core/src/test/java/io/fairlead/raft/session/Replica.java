@@ -16,7 +16,7 @@ final class Replica {
     final SessionMachine<Long> machine;
     long index;
     long term = 1;
-    int maxAnswers = 4;
+    int maxResults = 4;
     int maxSessions = 100;
 
     Replica(StateMachine<Long> inner) {
@@ -24,13 +24,13 @@ final class Replica {
         this.machine = new SessionMachine<>(inner, ResultCodec.LONG);
     }
 
-    Answer<Long> apply(Request request) {
+    Answer<Long> apply(SessionRequest request) {
         return applyAll(request).get(0);
     }
 
-    List<Answer<Long>> applyAll(Request... requests) {
+    List<Answer<Long>> applyAll(SessionRequest... requests) {
         List<Command> commands = new ArrayList<>();
-        for (Request request : requests) {
+        for (SessionRequest request : requests) {
             commands.add(new Command(++index, term, request.encode(), true));
         }
         List<Answer<Long>> answers = new ArrayList<>();
@@ -38,25 +38,25 @@ final class Replica {
         return answers;
     }
 
-    long open() {
-        return open(0);
+    long openSession() {
+        return openSession(0);
     }
 
-    long open(long name) {
-        Answer<Long> answer = apply(new Request.Open(name, TIMEOUT, maxAnswers, maxSessions));
+    long openSession(long sessionId) {
+        Answer<Long> answer = apply(new SessionRequest.Open(sessionId, TIMEOUT, maxResults, maxSessions));
         return ((Answer.Opened<Long>) answer).session();
     }
 
-    static Request add(long session, long sequence, long amount) {
-        return new Request.Execute(session, sequence, 1, Ledger.add(amount));
+    static SessionRequest addRequest(long session, long sequence, long amount) {
+        return new SessionRequest.Execute(session, sequence, 1, Ledger.addCommand(amount));
     }
 
-    static Request add(long session, long sequence, long firstUnanswered, long amount) {
-        return new Request.Execute(session, sequence, firstUnanswered, Ledger.add(amount));
+    static SessionRequest addRequest(long session, long sequence, long firstUnanswered, long amount) {
+        return new SessionRequest.Execute(session, sequence, firstUnanswered, Ledger.addCommand(amount));
     }
 
-    void clock(long reading) {
-        apply(new Request.Clock(term, reading));
+    void applyClockReading(long reading) {
+        apply(new SessionRequest.Clock(term, reading));
     }
 
     static Answer<Long> result(long value) {
@@ -74,7 +74,7 @@ final class Replica {
     }
 
     /** Returns a new replica that is restored from a snapshot of this one. */
-    Replica another() throws IOException {
+    Replica copyViaSnapshot() throws IOException {
         Replica other = new Replica(new Ledger());
         other.machine.restore(new ByteArrayInputStream(snapshot()), index);
         other.index = index;

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 /** A fake single-member group. The test scripts the outcome of each proposal, and controls the time. */
 final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
     /** The scripted outcome of a proposal. */
-    enum Fate {
+    enum ScriptedOutcome {
         APPLIED,
         /** The proposal is applied, but its caller gets an unknown outcome. */
         ANSWER_LOST,
@@ -42,26 +42,26 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         HELD
     }
 
-    private record Held(ByteBuffer request, ProposalCallback<? super Answer<Long>> callback) {}
+    private record HeldProposal(ByteBuffer request, ProposalCallback<? super Answer<Long>> callback) {}
 
-    private record Later(long atNanos, long number, Runnable task) {}
+    private record ScheduledTask(long atNanos, long number, Runnable task) {}
 
     final Ledger ledger = new Ledger();
     final SessionMachine<Long> machine = new SessionMachine<>(ledger, ResultCodec.LONG);
-    final Queue<Fate> fates = new ArrayDeque<>();
-    final Queue<Held> held = new ArrayDeque<>();
-    final List<Request> proposed = new ArrayList<>();
+    final Queue<ScriptedOutcome> outcomes = new ArrayDeque<>();
+    final Queue<HeldProposal> held = new ArrayDeque<>();
+    final List<SessionRequest> proposed = new ArrayList<>();
     final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private final PriorityQueue<Later> timers =
-            new PriorityQueue<>(Comparator.comparingLong(Later::atNanos).thenComparingLong(Later::number));
+    private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>(
+            Comparator.comparingLong(ScheduledTask::atNanos).thenComparingLong(ScheduledTask::number));
     private long nowNanos;
     private long timerNumber;
     private long index;
     private long sequence;
 
     /** Sets the outcomes of the next proposals. Later proposals are applied normally. */
-    void meets(Fate... next) {
-        fates.addAll(List.of(next));
+    void scriptOutcomes(ScriptedOutcome... next) {
+        outcomes.addAll(List.of(next));
     }
 
     @Override
@@ -71,20 +71,20 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
             callback.onFailed(new GroupStoppedException("stopped", Effect.NONE));
             return;
         }
-        proposed.add(Request.decode(request));
-        Fate fate = fates.isEmpty() ? Fate.APPLIED : fates.remove();
-        switch (fate) {
-            case APPLIED -> apply(new Held(request, callback), true);
-            case ANSWER_LOST -> apply(new Held(request, callback), false);
+        proposed.add(SessionRequest.decode(request));
+        ScriptedOutcome outcome = outcomes.isEmpty() ? ScriptedOutcome.APPLIED : outcomes.remove();
+        switch (outcome) {
+            case APPLIED -> apply(new HeldProposal(request, callback), true);
+            case ANSWER_LOST -> apply(new HeldProposal(request, callback), false);
             case LOST -> callback.onFailed(new OutcomeUnknownException("lost"));
             case REFUSED -> callback.onFailed(new NotAcceptedException(Refusal.NOT_LEADER, 0, "refused"));
-            case HELD -> held.add(new Held(request, callback));
+            case HELD -> held.add(new HeldProposal(request, callback));
         }
     }
 
-    private void apply(Held proposal, boolean told) {
+    private void apply(HeldProposal proposal, boolean deliverResult) {
         Answer<Long> answer = machine.apply(new Command(++index, 1, proposal.request(), true));
-        if (told) {
+        if (deliverResult) {
             proposal.callback().onApplied(index, answer);
         } else {
             proposal.callback().onFailed(new OutcomeUnknownException("the response was lost"));
@@ -92,15 +92,15 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
     }
 
     /** Applies the oldest held proposal. */
-    void release() {
+    void applyOldestHeld() {
         apply(held.remove(), true);
     }
 
     /** Advances virtual time, and runs the timers that become due. */
-    void pass(Duration time) {
+    void advanceTime(Duration time) {
         long end = nowNanos + time.toNanos();
         while (!timers.isEmpty() && timers.peek().atNanos() <= end) {
-            Later next = timers.remove();
+            ScheduledTask next = timers.remove();
             nowNanos = Math.max(nowNanos, next.atNanos());
             next.task().run();
         }
@@ -108,11 +108,11 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
     }
 
     /** Simulates a process pause: advances the time without running any timer. */
-    void standStill(Duration time) {
+    void pauseProcess(Duration time) {
         nowNanos += time.toNanos();
     }
 
-    <T extends Request> List<T> proposedOf(Class<T> kind) {
+    <T extends SessionRequest> List<T> proposalsOfType(Class<T> kind) {
         return proposed.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
@@ -123,9 +123,9 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-        Later later = new Later(nowNanos + delayNanos, ++timerNumber, task);
-        timers.add(later);
-        return () -> timers.remove(later);
+        ScheduledTask scheduled = new ScheduledTask(nowNanos + delayNanos, ++timerNumber, task);
+        timers.add(scheduled);
+        return () -> timers.remove(scheduled);
     }
 
     @Override
@@ -179,7 +179,7 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
     }
 
     @Override
-    public void close(Duration patience) {
+    public void close(Duration timeout) {
         close();
     }
 

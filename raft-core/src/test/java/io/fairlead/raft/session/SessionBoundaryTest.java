@@ -1,12 +1,12 @@
 package io.fairlead.raft.session;
 
 import static io.fairlead.raft.session.Replica.TIMEOUT;
-import static io.fairlead.raft.session.Replica.add;
+import static io.fairlead.raft.session.Replica.addRequest;
 import static io.fairlead.raft.session.Replica.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.runtime.BufferLayout;
-import io.fairlead.raft.session.ScriptedGroup.Fate;
+import io.fairlead.raft.session.ScriptedGroup.ScriptedOutcome;
 import io.fairlead.raft.spi.Command;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -34,7 +34,7 @@ class SessionBoundaryTest {
     /** Restarts a persistent replica from its disk, or an in-memory one from a snapshot. */
     private Replica restart(Replica replica) throws IOException {
         if (!(replica.inner instanceof LedgerOnDisk ledger)) {
-            return replica.another();
+            return replica.copyViaSnapshot();
         }
         ledger.flush();
         Replica restarted = newReplica(true);
@@ -46,14 +46,15 @@ class SessionBoundaryTest {
     @ParameterizedTest
     @EnumSource(BufferLayout.class)
     void requests_are_encoded_and_decoded_in_any_buffer_layout(BufferLayout layout) {
-        ByteBuffer command = layout.copyOf(Ledger.add(7));
+        ByteBuffer command = layout.copyOf(Ledger.addCommand(7));
 
-        for (Request request : List.of(new Request.Plain(command), new Request.Execute(1, 2, 3, command))) {
+        for (SessionRequest request :
+                List.of(new SessionRequest.Plain(command), new SessionRequest.Execute(1, 2, 3, command))) {
             ByteBuffer encoded = layout.copyOf(request.encode());
-            assertThat(Request.decode(encoded)).isEqualTo(request);
+            assertThat(SessionRequest.decode(encoded)).isEqualTo(request);
             assertThat(encoded).isEqualTo(request.encode());
         }
-        assertThat(command).isEqualTo(Ledger.add(7));
+        assertThat(command).isEqualTo(Ledger.addCommand(7));
     }
 
     @ParameterizedTest
@@ -66,16 +67,16 @@ class SessionBoundaryTest {
                 .openSession()
                 .toCompletableFuture()
                 .join();
-        ByteBuffer command = layout.copyOf(Ledger.add(7));
-        raft.meets(Fate.HELD);
+        ByteBuffer command = layout.copyOf(Ledger.addCommand(7));
+        raft.scriptOutcomes(ScriptedOutcome.HELD);
         CompletionStage<Long> inFlight = session.propose(command);
         CompletionStage<Long> queued = session.propose(command);
-        assertThat(command).isEqualTo(Ledger.add(7));
+        assertThat(command).isEqualTo(Ledger.addCommand(7));
 
         if (!command.isReadOnly()) {
             command.putLong(99);
         }
-        raft.release();
+        raft.applyOldestHeld();
 
         assertThat(inFlight).isCompletedWithValue(7L);
         assertThat(queued).isCompletedWithValue(14L);
@@ -88,13 +89,13 @@ class SessionBoundaryTest {
         Replica replica = newReplica(persistent);
 
         List<Answer<Long>> responses = replica.applyAll(
-                new Request.Open(41, TIMEOUT, 4, 4),
-                add(41, 1, 1),
-                new Request.Plain(Ledger.add(10)),
-                add(41, 2, 2, 100),
-                add(41, 1, 1),
-                new Request.Close(41),
-                add(41, 3, 1_000));
+                new SessionRequest.Open(41, TIMEOUT, 4, 4),
+                addRequest(41, 1, 1),
+                new SessionRequest.Plain(Ledger.addCommand(10)),
+                addRequest(41, 2, 2, 100),
+                addRequest(41, 1, 1),
+                new SessionRequest.Close(41),
+                addRequest(41, 3, 1_000));
 
         assertThat(responses)
                 .isEqualTo(List.of(
@@ -111,14 +112,14 @@ class SessionBoundaryTest {
     @Test
     void results_keep_their_batch_positions_when_some_commands_have_no_local_caller() {
         Replica replica = newReplica(false);
-        long session = replica.open();
+        long session = replica.openSession();
         Map<Integer, Answer<Long>> results = new TreeMap<>();
 
         replica.machine.applyAll(
                 List.of(
-                        new Command(2, 1, new Request.Plain(Ledger.add(1)).encode(), false),
-                        new Command(3, 1, new Request.KeepAlive(session, 1).encode(), true),
-                        new Command(4, 1, add(session, 1, 10).encode(), true)),
+                        new Command(2, 1, new SessionRequest.Plain(Ledger.addCommand(1)).encode(), false),
+                        new Command(3, 1, new SessionRequest.KeepAlive(session, 1).encode(), true),
+                        new Command(4, 1, addRequest(session, 1, 10).encode(), true)),
                 results::put);
 
         assertThat(results).isEqualTo(Map.of(1, DONE, 2, result(11)));
@@ -129,42 +130,42 @@ class SessionBoundaryTest {
     void full_result_cache_serves_duplicates_and_frees_only_acknowledged_results(boolean persistent)
             throws IOException {
         Replica replica = newReplica(persistent);
-        replica.maxAnswers = 2;
-        long session = replica.open();
-        replica.applyAll(add(session, 1, 1), add(session, 2, 1), add(session, 3, 2, 1));
+        replica.maxResults = 2;
+        long session = replica.openSession();
+        replica.applyAll(addRequest(session, 1, 1), addRequest(session, 2, 1), addRequest(session, 3, 2, 1));
 
         replica = restart(replica);
 
-        assertThat(replica.apply(add(session, 1, 1))).isInstanceOf(Answer.Forgotten.class);
-        assertThat(replica.apply(add(session, 2, 1))).isEqualTo(result(2));
-        assertThat(replica.apply(add(session, 4, 2, 1))).isInstanceOf(Answer.Full.class);
-        assertThat(replica.apply(add(session, 4, 3, 1))).isEqualTo(result(4));
+        assertThat(replica.apply(addRequest(session, 1, 1))).isInstanceOf(Answer.Forgotten.class);
+        assertThat(replica.apply(addRequest(session, 2, 1))).isEqualTo(result(2));
+        assertThat(replica.apply(addRequest(session, 4, 2, 1))).isInstanceOf(Answer.Full.class);
+        assertThat(replica.apply(addRequest(session, 4, 3, 1))).isEqualTo(result(4));
     }
 
     @ParameterizedTest(name = "persistent state machine: {0}")
     @ValueSource(booleans = {false, true})
     void session_expires_exactly_at_its_timeout_after_a_restart(boolean persistent) throws IOException {
         Replica replica = newReplica(persistent);
-        replica.clock(5_000);
-        replica.clock(5_300);
-        replica.open();
-        replica.clock(5_400);
+        replica.applyClockReading(5_000);
+        replica.applyClockReading(5_300);
+        replica.openSession();
+        replica.applyClockReading(5_400);
 
         replica = restart(replica);
 
-        replica.clock(5_300 + TIMEOUT - 1);
+        replica.applyClockReading(5_300 + TIMEOUT - 1);
         assertThat(replica.machine.sessions()).isOne();
-        replica.clock(5_300 + TIMEOUT);
+        replica.applyClockReading(5_300 + TIMEOUT);
         assertThat(replica.machine.sessions()).isZero();
     }
 
     @Test
     void session_with_a_short_timeout_expires_before_an_older_one_with_a_long_timeout() {
         Replica replica = newReplica(false);
-        replica.applyAll(new Request.Open(41, TIMEOUT + 1, 4, 4), new Request.Open(42, TIMEOUT, 4, 4));
-        replica.clock(0);
+        replica.applyAll(new SessionRequest.Open(41, TIMEOUT + 1, 4, 4), new SessionRequest.Open(42, TIMEOUT, 4, 4));
+        replica.applyClockReading(0);
 
-        assertThat(replica.applyAll(new Request.Clock(1, TIMEOUT), add(42, 1, 1), add(41, 1, 1)))
+        assertThat(replica.applyAll(new SessionRequest.Clock(1, TIMEOUT), addRequest(42, 1, 1), addRequest(41, 1, 1)))
                 .isEqualTo(List.of(DONE, EXPIRED, result(1)));
     }
 
@@ -173,16 +174,16 @@ class SessionBoundaryTest {
     void lower_session_limit_evicts_all_but_the_most_recently_used_after_a_restart(boolean persistent)
             throws IOException {
         Replica replica = newReplica(persistent);
-        long first = replica.open();
-        long second = replica.open();
-        long third = replica.open();
-        replica.applyAll(add(third, 1, 1), add(second, 1, 1), add(first, 1, 1));
+        long first = replica.openSession();
+        long second = replica.openSession();
+        long third = replica.openSession();
+        replica.applyAll(addRequest(third, 1, 1), addRequest(second, 1, 1), addRequest(first, 1, 1));
         replica = restart(replica);
 
         replica.maxSessions = 2;
-        replica.open();
+        replica.openSession();
 
-        assertThat(replica.applyAll(add(first, 1, 1), add(second, 1, 1), add(third, 1, 1)))
+        assertThat(replica.applyAll(addRequest(first, 1, 1), addRequest(second, 1, 1), addRequest(third, 1, 1)))
                 .isEqualTo(List.of(result(3), EXPIRED, EXPIRED));
     }
 
@@ -192,13 +193,13 @@ class SessionBoundaryTest {
             throws IOException {
         Replica leader = new Replica(persistent ? new LedgerOnDisk(new LedgerOnDisk.Disk()) : new Ledger());
         Replica lagging = newReplica(persistent);
-        leader.open(41);
-        lagging.open(41);
-        leader.apply(new Request.Close(41));
+        leader.openSession(41);
+        lagging.openSession(41);
+        leader.apply(new SessionRequest.Close(41));
 
         lagging.machine.restore(new ByteArrayInputStream(leader.snapshot()), leader.index);
         lagging.index = leader.index;
 
-        assertThat(lagging.apply(add(41, 1, 1))).isEqualTo(EXPIRED);
+        assertThat(lagging.apply(addRequest(41, 1, 1))).isEqualTo(EXPIRED);
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.session;
 
 import static io.fairlead.raft.session.Replica.TIMEOUT;
-import static io.fairlead.raft.session.Replica.add;
+import static io.fairlead.raft.session.Replica.addRequest;
 import static io.fairlead.raft.session.Replica.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,48 +23,53 @@ class SessionMachineTest {
     private final Replica replica = new Replica(ledger);
 
     @Test
-    void x5_a_command_is_executed_once_and_every_copy_gets_its_answer() {
-        long session = replica.open();
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(result(10));
-        assertThat(replica.apply(add(session, 2, 5))).isEqualTo(result(15));
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(result(10));
+    void duplicate_command_returns_the_cached_result_without_executing() {
+        long session = replica.openSession();
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
+        assertThat(replica.apply(addRequest(session, 2, 5))).isEqualTo(result(15));
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
         assertThat(ledger.executed).isEqualTo(2);
     }
 
     @Test
-    void x5_copies_in_one_batch_are_executed_once() {
-        long session = replica.open();
-        assertThat(replica.applyAll(add(session, 1, 10), add(session, 1, 10), add(session, 2, 5), add(session, 1, 10)))
+    void duplicates_in_one_batch_are_executed_once() {
+        long session = replica.openSession();
+        assertThat(replica.applyAll(
+                        addRequest(session, 1, 10),
+                        addRequest(session, 1, 10),
+                        addRequest(session, 2, 5),
+                        addRequest(session, 1, 10)))
                 .containsExactly(result(10), result(10), result(15), result(10));
         assertThat(ledger.executed).isEqualTo(2);
     }
 
     @Test
-    void x5_commands_may_come_in_any_order() {
-        long session = replica.open();
-        assertThat(replica.apply(add(session, 3, 30))).isEqualTo(result(30));
-        assertThat(replica.apply(add(session, 1, 1))).isEqualTo(result(31));
-        assertThat(replica.apply(add(session, 3, 30))).isEqualTo(result(30));
+    void commands_are_deduplicated_when_they_arrive_out_of_order() {
+        long session = replica.openSession();
+        assertThat(replica.apply(addRequest(session, 3, 30))).isEqualTo(result(30));
+        assertThat(replica.apply(addRequest(session, 1, 1))).isEqualTo(result(31));
+        assertThat(replica.apply(addRequest(session, 3, 30))).isEqualTo(result(30));
         assertThat(ledger.executed).isEqualTo(2);
     }
 
     @Test
-    void x5_sequence_numbers_belong_to_their_session() {
-        long one = replica.open();
-        long other = replica.open();
-        assertThat(replica.apply(add(one, 1, 10))).isEqualTo(result(10));
-        assertThat(replica.apply(add(other, 1, 10))).isEqualTo(result(20));
+    void sessions_have_independent_sequence_numbers() {
+        long first = replica.openSession();
+        long other = replica.openSession();
+        assertThat(replica.apply(addRequest(first, 1, 10))).isEqualTo(result(10));
+        assertThat(replica.apply(addRequest(other, 1, 10))).isEqualTo(result(20));
     }
 
     @Test
     void commands_without_a_session_are_executed_as_often_as_they_are_committed() {
-        replica.apply(new Request.Plain(Ledger.add(1)));
-        assertThat(replica.apply(new Request.Plain(Ledger.add(1)))).isEqualTo(result(2));
+        replica.apply(new SessionRequest.Plain(Ledger.addCommand(1)));
+        assertThat(replica.apply(new SessionRequest.Plain(Ledger.addCommand(1))))
+                .isEqualTo(result(2));
     }
 
     @Test
-    void a_command_that_nobody_awaits_needs_no_answer_unless_it_has_a_session() {
-        long session = replica.open();
+    void result_without_a_local_caller_is_required_only_for_session_commands() {
+        long session = replica.openSession();
         StateMachine<Long> lazy = new Ledger() {
             @Override
             public void applyAll(List<Command> commands, Results<Long> results) {
@@ -77,219 +82,219 @@ class SessionMachineTest {
             }
         };
         Replica follower = new Replica(lazy);
-        follower.open();
+        follower.openSession();
         follower.machine.applyAll(
                 List.of(
-                        new Command(2, 1, new Request.Plain(Ledger.add(1)).encode(), false),
-                        new Command(3, 1, add(session, 1, 1).encode(), false)),
+                        new Command(2, 1, new SessionRequest.Plain(Ledger.addCommand(1)).encode(), false),
+                        new Command(3, 1, addRequest(session, 1, 1).encode(), false)),
                 (position, answer) -> assertThat(answer).isEqualTo(result(2)));
         follower.index = 3;
-        assertThat(follower.apply(add(session, 1, 1))).isEqualTo(result(2));
+        assertThat(follower.apply(addRequest(session, 1, 1))).isEqualTo(result(2));
     }
 
     @Test
-    void x6_an_answer_that_the_client_has_is_forgotten_and_its_command_never_executed_again() {
-        long session = replica.open();
-        replica.apply(add(session, 1, 10));
-        replica.apply(add(session, 2, 2, 5));
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(FORGOTTEN);
-        assertThat(replica.apply(add(session, 2, 5))).isEqualTo(result(15));
+    void acknowledged_result_is_discarded_and_its_command_is_not_executed_again() {
+        long session = replica.openSession();
+        replica.apply(addRequest(session, 1, 10));
+        replica.apply(addRequest(session, 2, 2, 5));
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(FORGOTTEN);
+        assertThat(replica.apply(addRequest(session, 2, 5))).isEqualTo(result(15));
         assertThat(ledger.executed).isEqualTo(2);
     }
 
     @Test
-    void x6_a_command_that_was_given_up_is_not_executed_when_it_comes_late() {
-        long session = replica.open();
-        replica.apply(new Request.KeepAlive(session, 2));
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(FORGOTTEN);
+    void abandoned_command_is_not_executed_when_it_arrives_late() {
+        long session = replica.openSession();
+        replica.apply(new SessionRequest.KeepAlive(session, 2));
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(FORGOTTEN);
         assertThat(ledger.executed).isZero();
     }
 
     @Test
-    void x7_the_table_is_in_the_snapshot() throws IOException {
-        long session = replica.open();
-        replica.apply(add(session, 1, 10));
-        replica.apply(add(session, 2, 5));
-        replica.clock(7);
-        Replica other = replica.another();
-        assertThat(other.apply(add(session, 1, 10))).isEqualTo(result(10));
-        assertThat(other.apply(add(session, 2, 5))).isEqualTo(result(15));
+    void snapshot_includes_the_session_table() throws IOException {
+        long session = replica.openSession();
+        replica.apply(addRequest(session, 1, 10));
+        replica.apply(addRequest(session, 2, 5));
+        replica.applyClockReading(7);
+        Replica other = replica.copyViaSnapshot();
+        assertThat(other.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
+        assertThat(other.apply(addRequest(session, 2, 5))).isEqualTo(result(15));
         assertThat(((Ledger) other.inner).sum).isEqualTo(15);
         assertThat(((Ledger) other.inner).executed).isZero();
     }
 
     @Test
-    void x7_a_snapshot_is_of_the_moment_at_which_it_was_taken() throws IOException {
-        long session = replica.open();
-        replica.apply(add(session, 1, 10));
+    void snapshot_is_not_affected_by_later_commands() throws IOException {
+        long session = replica.openSession();
+        replica.apply(addRequest(session, 1, 10));
         StateMachine.Snapshot frozen = replica.machine.snapshot();
-        replica.apply(add(session, 2, 2, 5));
+        replica.apply(addRequest(session, 2, 2, 5));
         var out = new java.io.ByteArrayOutputStream();
         frozen.writeTo(out);
         Replica other = new Replica(new Ledger());
         other.machine.restore(new ByteArrayInputStream(out.toByteArray()), 2);
         other.index = 2;
-        assertThat(other.apply(add(session, 1, 10))).isEqualTo(result(10));
+        assertThat(other.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
     }
 
     @Test
-    void x7_members_that_started_from_a_snapshot_and_others_stay_alike() throws IOException {
-        long first = replica.open();
-        long second = replica.open();
-        replica.apply(add(second, 1, 1));
-        replica.apply(add(first, 1, 1));
-        Replica other = replica.another();
+    void snapshot_preserves_the_eviction_order_of_sessions() throws IOException {
+        long first = replica.openSession();
+        long second = replica.openSession();
+        replica.apply(addRequest(second, 1, 1));
+        replica.apply(addRequest(first, 1, 1));
+        Replica other = replica.copyViaSnapshot();
         for (Replica each : List.of(replica, other)) {
             each.maxSessions = 2;
-            each.open(); // This evicts the second session, which is the least recently used.
+            each.openSession(); // This evicts the second session, which is the least recently used.
         }
         assertThat(replica.snapshot()).isEqualTo(other.snapshot());
-        assertThat(other.apply(add(second, 2, 1))).isEqualTo(EXPIRED);
-        assertThat(other.apply(add(first, 2, 1))).isEqualTo(result(3));
+        assertThat(other.apply(addRequest(second, 2, 1))).isEqualTo(EXPIRED);
+        assertThat(other.apply(addRequest(first, 2, 1))).isEqualTo(result(3));
     }
 
     @Test
-    void x7_a_snapshot_of_a_member_without_sessions_is_refused() {
+    void snapshot_from_a_member_without_sessions_is_rejected() {
         assertThatThrownBy(() -> replica.machine.restore(new ByteArrayInputStream(new byte[64]), 5))
                 .hasMessageContaining("without sessions");
     }
 
     @Test
-    void x8_a_session_of_which_nothing_is_heard_expires_by_the_clock_in_the_log() {
-        long session = replica.open();
-        replica.clock(5_000);
-        replica.clock(5_000 + TIMEOUT - 1);
+    void idle_session_expires_by_the_time_in_the_log() {
+        long session = replica.openSession();
+        replica.applyClockReading(5_000);
+        replica.applyClockReading(5_000 + TIMEOUT - 1);
         assertThat(replica.machine.sessions()).isOne();
-        replica.clock(5_000 + TIMEOUT);
+        replica.applyClockReading(5_000 + TIMEOUT);
         assertThat(replica.machine.sessions()).isZero();
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(EXPIRED);
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(EXPIRED);
         assertThat(ledger.executed).isZero();
     }
 
     @Test
-    void x8_a_sign_of_life_keeps_it() {
-        long session = replica.open();
-        replica.clock(0);
-        replica.clock(TIMEOUT - 1);
-        assertThat(replica.apply(new Request.KeepAlive(session, 1))).isEqualTo(DONE);
-        replica.clock(2 * TIMEOUT - 2);
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(result(10));
-        replica.clock(3 * TIMEOUT - 3);
+    void keep_alives_and_commands_renew_a_session() {
+        long session = replica.openSession();
+        replica.applyClockReading(0);
+        replica.applyClockReading(TIMEOUT - 1);
+        assertThat(replica.apply(new SessionRequest.KeepAlive(session, 1))).isEqualTo(DONE);
+        replica.applyClockReading(2 * TIMEOUT - 2);
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
+        replica.applyClockReading(3 * TIMEOUT - 3);
         assertThat(replica.machine.sessions()).isOne();
-        replica.clock(3 * TIMEOUT - 2);
-        assertThat(replica.apply(new Request.KeepAlive(session, 1))).isEqualTo(EXPIRED);
+        replica.applyClockReading(3 * TIMEOUT - 2);
+        assertThat(replica.apply(new SessionRequest.KeepAlive(session, 1))).isEqualTo(EXPIRED);
     }
 
     @Test
-    void x8_clocks_of_different_leaders_have_nothing_to_do_with_each_other() {
-        replica.open();
-        replica.clock(0);
-        replica.clock(TIMEOUT / 2);
+    void clock_differences_between_leaders_do_not_expire_sessions() {
+        replica.openSession();
+        replica.applyClockReading(0);
+        replica.applyClockReading(TIMEOUT / 2);
         replica.term = 2;
-        replica.clock(1_000_000);
-        replica.clock(1_000_000 + TIMEOUT / 2 - 1);
+        replica.applyClockReading(1_000_000);
+        replica.applyClockReading(1_000_000 + TIMEOUT / 2 - 1);
         replica.term = 3;
-        replica.clock(-5);
+        replica.applyClockReading(-5);
         assertThat(replica.machine.sessions()).isOne();
-        replica.clock(-4);
+        replica.applyClockReading(-4);
         assertThat(replica.machine.sessions()).isZero();
     }
 
     @Test
-    void x8_time_never_goes_back_and_a_late_reading_changes_nothing() {
-        replica.open();
-        replica.clock(0);
-        replica.clock(500);
-        replica.clock(100);
-        replica.clock(600);
-        replica.clock(TIMEOUT - 1);
+    void out_of_order_clock_reading_is_ignored() {
+        replica.openSession();
+        replica.applyClockReading(0);
+        replica.applyClockReading(500);
+        replica.applyClockReading(100);
+        replica.applyClockReading(600);
+        replica.applyClockReading(TIMEOUT - 1);
         assertThat(replica.machine.sessions()).isOne();
-        replica.clock(TIMEOUT);
+        replica.applyClockReading(TIMEOUT);
         assertThat(replica.machine.sessions()).isZero();
     }
 
     @Test
-    void x8_a_reading_of_one_who_no_longer_led_when_it_was_appended_means_nothing() {
-        replica.open();
-        replica.clock(0);
-        replica.apply(new Request.Clock(replica.term - 1, 10 * TIMEOUT));
+    void clock_reading_from_a_deposed_leader_is_ignored() {
+        replica.openSession();
+        replica.applyClockReading(0);
+        replica.apply(new SessionRequest.Clock(replica.term - 1, 10 * TIMEOUT));
         assertThat(replica.machine.sessions()).isOne();
     }
 
     @Test
-    void x9_a_session_that_is_over_is_never_executed_for_again() {
-        long session = replica.open();
-        replica.apply(add(session, 1, 10));
-        replica.apply(new Request.Close(session));
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(EXPIRED);
-        assertThat(replica.apply(add(session, 2, 10))).isEqualTo(EXPIRED);
-        assertThat(replica.apply(new Request.Close(session))).isEqualTo(DONE);
+    void commands_of_a_closed_session_are_not_executed() {
+        long session = replica.openSession();
+        replica.apply(addRequest(session, 1, 10));
+        replica.apply(new SessionRequest.Close(session));
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(EXPIRED);
+        assertThat(replica.apply(addRequest(session, 2, 10))).isEqualTo(EXPIRED);
+        assertThat(replica.apply(new SessionRequest.Close(session))).isEqualTo(DONE);
         assertThat(ledger.executed).isOne();
     }
 
     @Test
-    void x10_the_session_that_was_used_longest_ago_makes_room() {
+    void least_recently_used_session_is_evicted_at_the_limit() {
         replica.maxSessions = 3;
-        long a = replica.open();
-        long b = replica.open();
-        long c = replica.open();
-        replica.apply(add(a, 1, 1));
-        replica.apply(new Request.KeepAlive(b, 1));
-        long d = replica.open();
+        long a = replica.openSession();
+        long b = replica.openSession();
+        long c = replica.openSession();
+        replica.apply(addRequest(a, 1, 1));
+        replica.apply(new SessionRequest.KeepAlive(b, 1));
+        long d = replica.openSession();
         assertThat(replica.machine.sessions()).isEqualTo(3);
-        assertThat(replica.apply(add(c, 1, 1))).isEqualTo(EXPIRED);
+        assertThat(replica.apply(addRequest(c, 1, 1))).isEqualTo(EXPIRED);
         for (long session : new long[] {a, b, d}) {
-            assertThat(replica.apply(new Request.KeepAlive(session, 1))).isEqualTo(DONE);
+            assertThat(replica.apply(new SessionRequest.KeepAlive(session, 1))).isEqualTo(DONE);
         }
     }
 
     @Test
-    void x10_no_more_answers_are_kept_than_the_session_was_opened_for() {
-        long session = replica.open();
-        for (int sequence = 1; sequence <= replica.maxAnswers; sequence++) {
-            replica.apply(add(session, sequence, 1));
+    void command_is_rejected_while_the_sessions_result_cache_is_full() {
+        long session = replica.openSession();
+        for (int sequence = 1; sequence <= replica.maxResults; sequence++) {
+            replica.apply(addRequest(session, sequence, 1));
         }
-        assertThat(replica.apply(add(session, 5, 1))).isEqualTo(new Answer.Full<Long>());
-        assertThat(replica.apply(add(session, 5, 2, 1))).isEqualTo(result(5));
+        assertThat(replica.apply(addRequest(session, 5, 1))).isEqualTo(new Answer.Full<Long>());
+        assertThat(replica.apply(addRequest(session, 5, 2, 1))).isEqualTo(result(5));
     }
 
     /** Disaster recovery reuses the indexes of lost entries, so session IDs must not be derived from indexes. */
     @Test
-    void x11_a_session_that_a_disaster_has_lost_is_nobody_else_s() throws IOException {
-        Replica survivor = replica.another();
-        long lost = replica.open(41);
-        long other = survivor.open(42);
-        survivor.apply(add(other, 1, 5));
+    void id_of_a_session_lost_in_disaster_recovery_is_not_reused() throws IOException {
+        Replica survivor = replica.copyViaSnapshot();
+        long lost = replica.openSession(41);
+        long other = survivor.openSession(42);
+        survivor.apply(addRequest(other, 1, 5));
 
-        assertThat(survivor.apply(add(lost, 1, 700))).isEqualTo(new Answer.Expired<Long>());
+        assertThat(survivor.apply(addRequest(lost, 1, 700))).isEqualTo(new Answer.Expired<Long>());
     }
 
     /** In logs of the first release, the entries that open a session contain no session ID. */
     @Test
-    void a_session_that_was_opened_without_a_name_has_that_of_its_entry() {
-        replica.apply(new Request.Plain(Ledger.add(1)));
+    void session_opened_without_an_id_uses_its_log_index() {
+        replica.apply(new SessionRequest.Plain(Ledger.addCommand(1)));
 
-        assertThat(replica.open(0)).isEqualTo(replica.index);
+        assertThat(replica.openSession(0)).isEqualTo(replica.index);
     }
 
     @Test
-    void a_command_of_a_member_without_sessions_is_told_from_all_others() {
-        assertThatThrownBy(() -> replica.machine.apply(new Command(1, 1, Ledger.add(1), true)))
+    void command_without_a_session_header_is_rejected() {
+        assertThatThrownBy(() -> replica.machine.apply(new Command(1, 1, Ledger.addCommand(1), true)))
                 .hasMessageContaining("a member that runs without sessions");
     }
 
     @Test
-    void every_request_is_read_as_it_was_written() {
-        List<Request> requests = List.of(
-                new Request.Plain(Ledger.add(9)),
-                new Request.Open(0, 1, 2, 3),
-                new Request.Open(7, 1, 2, 3),
-                new Request.Execute(1, 2, 3, Ledger.add(4)),
-                new Request.KeepAlive(1, 2),
-                new Request.Close(1),
-                new Request.Clock(1, 2));
-        for (Request request : requests) {
-            assertThat(Request.decode(request.encode())).isEqualTo(request);
+    void every_request_type_survives_encoding_and_decoding() {
+        List<SessionRequest> requests = List.of(
+                new SessionRequest.Plain(Ledger.addCommand(9)),
+                new SessionRequest.Open(0, 1, 2, 3),
+                new SessionRequest.Open(7, 1, 2, 3),
+                new SessionRequest.Execute(1, 2, 3, Ledger.addCommand(4)),
+                new SessionRequest.KeepAlive(1, 2),
+                new SessionRequest.Close(1),
+                new SessionRequest.Clock(1, 2));
+        for (SessionRequest request : requests) {
+            assertThat(SessionRequest.decode(request.encode())).isEqualTo(request);
         }
     }
 }

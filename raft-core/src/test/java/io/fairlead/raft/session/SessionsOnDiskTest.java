@@ -1,7 +1,7 @@
 package io.fairlead.raft.session;
 
 import static io.fairlead.raft.session.Replica.TIMEOUT;
-import static io.fairlead.raft.session.Replica.add;
+import static io.fairlead.raft.session.Replica.addRequest;
 import static io.fairlead.raft.session.Replica.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SessionsOnDiskTest {
     private final LedgerOnDisk.Disk disk = new LedgerOnDisk.Disk();
 
-    private Replica nextLife() {
+    private Replica restartReplica() {
         Replica replica = new Replica(new LedgerOnDisk(disk));
         replica.index = replica.machine.durableIndex();
         return replica;
@@ -33,38 +33,38 @@ class SessionsOnDiskTest {
     }
 
     @Test
-    void x7_what_was_answered_before_a_crash_is_answered_after_it() {
-        Replica replica = nextLife();
-        long session = replica.open();
-        replica.apply(add(session, 1, 10));
+    void cached_result_survives_a_crash() {
+        Replica replica = restartReplica();
+        long session = replica.openSession();
+        replica.apply(addRequest(session, 1, 10));
         flush(replica);
-        replica = nextLife();
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(result(10));
+        replica = restartReplica();
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
         assertThat(replica.machine.sessions()).isOne();
     }
 
     @Test
-    void x7_what_a_crash_undoes_is_done_again_when_the_log_is_replayed() {
-        Replica replica = nextLife();
-        long session = replica.open();
+    void command_lost_in_a_crash_is_executed_again_by_the_log_replay() {
+        Replica replica = restartReplica();
+        long session = replica.openSession();
         flush(replica);
-        replica.apply(add(session, 1, 10));
-        replica = nextLife();
+        replica.apply(addRequest(session, 1, 10));
+        replica = restartReplica();
         assertThat(replica.index).isEqualTo(session);
-        assertThat(replica.apply(add(session, 1, 10))).isEqualTo(result(10));
+        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
     }
 
     @Test
-    void x7_a_snapshot_brings_the_table_along() throws IOException {
-        Replica replica = nextLife();
-        long session = replica.open();
-        replica.apply(add(session, 1, 10));
+    void snapshot_of_a_persistent_state_machine_includes_the_session_table() throws IOException {
+        Replica replica = restartReplica();
+        long session = replica.openSession();
+        replica.apply(addRequest(session, 1, 10));
         Replica other = new Replica(new LedgerOnDisk(new LedgerOnDisk.Disk()));
-        other.open();
+        other.openSession();
         other.machine.restore(new ByteArrayInputStream(replica.snapshot()), replica.index);
         other.index = replica.index;
         assertThat(other.machine.sessions()).isOne();
-        assertThat(other.apply(add(session, 1, 10))).isEqualTo(result(10));
+        assertThat(other.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
     }
 
     /**
@@ -72,33 +72,33 @@ class SessionsOnDiskTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void x7_a_member_that_crashes_stays_like_one_that_does_not(long seed) {
+    void crashing_member_returns_the_same_results_as_one_that_keeps_running(long seed) {
         Random random = new Random(seed);
-        List<Request> log = new ArrayList<>();
+        List<SessionRequest> log = new ArrayList<>();
         List<Long> opened = new ArrayList<>();
         List<Answer<Long>> answers = new ArrayList<>();
         Replica steady = new Replica(new Ledger());
-        Replica crashing = nextLife();
+        Replica crashing = restartReplica();
         for (int i = 0; i < 2_000; i++) {
             // Use recently opened sessions, so that most requests reach a session that still exists.
             long session = opened.isEmpty() ? 1 : opened.get(Math.max(0, opened.size() - 1 - random.nextInt(6)));
-            Request request = draw(random, session, log.size());
+            SessionRequest request = randomRequest(random, session, log.size());
             log.add(request);
             answers.add(steady.apply(request));
-            if (request instanceof Request.Open) {
+            if (request instanceof SessionRequest.Open) {
                 opened.add(steady.index);
             }
             if (random.nextInt(10) == 0) {
                 while (crashing.index < log.size()) {
                     int next = (int) crashing.index;
                     int end = Math.min(log.size(), next + 1 + random.nextInt(5));
-                    assertThat(crashing.applyAll(log.subList(next, end).toArray(new Request[0])))
+                    assertThat(crashing.applyAll(log.subList(next, end).toArray(new SessionRequest[0])))
                             .isEqualTo(answers.subList(next, end));
                     if (random.nextInt(4) == 0) {
                         flush(crashing);
                     }
                     if (random.nextInt(8) == 0) {
-                        crashing = nextLife();
+                        crashing = restartReplica();
                     }
                 }
                 assertThat(crashing.machine.sessions()).isEqualTo(steady.machine.sessions());
@@ -106,19 +106,22 @@ class SessionsOnDiskTest {
         }
     }
 
-    private static Request draw(Random random, long session, int length) {
+    private static SessionRequest randomRequest(Random random, long session, int length) {
         long sequence = 1L + random.nextInt(20);
         return switch (random.nextInt(8)) {
-            case 0 -> new Request.Open(0, TIMEOUT, 3, 4);
-            case 1 -> new Request.Clock(1, length * 20L);
-            case 2 -> new Request.KeepAlive(session, sequence / 4);
-            case 3 -> random.nextInt(10) == 0 ? new Request.Close(session) : new Request.Plain(Ledger.add(1));
-            default -> add(session, sequence, 1 + sequence / 2, 1);
+            case 0 -> new SessionRequest.Open(0, TIMEOUT, 3, 4);
+            case 1 -> new SessionRequest.Clock(1, length * 20L);
+            case 2 -> new SessionRequest.KeepAlive(session, sequence / 4);
+            case 3 ->
+                random.nextInt(10) == 0
+                        ? new SessionRequest.Close(session)
+                        : new SessionRequest.Plain(Ledger.addCommand(1));
+            default -> addRequest(session, sequence, 1 + sequence / 2, 1);
         };
     }
 
     @Test
-    void a_state_machine_on_disk_that_does_not_keep_the_table_is_refused() {
+    void persistent_state_machine_that_does_not_store_sessions_is_rejected() {
         SessionMachine<Long> machine = new SessionMachine<>(
                 new Ledger() {
                     @Override

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BufferOffsetsTest {
     private static final byte[] DATA = randomBytes(10_000);
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
 
     private static byte[] randomBytes(int length) {
         byte[] bytes = new byte[length];
@@ -56,7 +56,7 @@ class BufferOffsetsTest {
     @ParameterizedTest(name = "direct {0}")
     @ValueSource(booleans = {false, true})
     void atomic_file_stores_only_remaining_bytes_of_buffer(boolean direct) throws IOException {
-        ReplacedFile file = new ReplacedFile(disk, "", "file", 1);
+        AtomicFile file = new AtomicFile(disk, "", "file", 1);
         ByteBuffer body = offsetBuffer(DATA, direct);
 
         file.write(body);
@@ -91,7 +91,7 @@ class BufferOffsetsTest {
             download.publish();
         }
 
-        disk.readsAtMost(7);
+        disk.limitReadSize(7);
         ByteBuffer target = offsetBuffer(new byte[100], direct);
         assertThat(snapshots.read(1, 3950, target.duplicate())).isTrue();
         assertThat(target).isEqualTo(ByteBuffer.wrap(DATA, 3950, 100));
@@ -126,7 +126,7 @@ class BufferOffsetsTest {
         Batch.Header header = Batch.encode(write, false, 5, 4, 1234, 128, encoded);
         ByteBuffer slice = offsetBuffer(encoded.array(), false);
 
-        assertThat(Batch.header(slice, slice.position(), 1234, 128)).isEqualTo(header);
+        assertThat(Batch.decodeHeader(slice, slice.position(), 1234, 128)).isEqualTo(header);
         Write decoded =
                 requireNonNull(Batch.decode(header, slice, slice.position())).write();
         assertThat(decoded.entries().get(0).payload()).isEqualTo(ByteBuffer.wrap(DATA));

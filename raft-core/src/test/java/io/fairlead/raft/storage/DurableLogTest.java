@@ -3,7 +3,7 @@ package io.fairlead.raft.storage;
 import static io.fairlead.raft.storage.Writes.append;
 import static io.fairlead.raft.storage.Writes.entries;
 import static io.fairlead.raft.storage.Writes.entry;
-import static io.fairlead.raft.storage.Writes.state;
+import static io.fairlead.raft.storage.Writes.hardStateWrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -24,23 +24,23 @@ class DurableLogTest {
     private static final LogSettings SMALL = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
     private static final LogSettings LARGE = new LogSettings(8 << 20, 1 << 20, 1, 1, 2, 7);
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
 
     private SegmentedLog open() throws IOException {
         return SegmentedLog.open(disk, "log", SMALL);
     }
 
     /** The state that the log has reported as durable. */
-    private static final class Acknowledged {
+    private static final class AcknowledgedState {
         private EntryId last = EntryId.ZERO;
         private HardState hardState = HardState.INITIAL;
         private EntryId attempted = EntryId.ZERO;
     }
 
     /** Opens the log twice, and each time fills segments, votes, truncates, compacts and recycles files. */
-    private void live(Acknowledged acknowledged) throws IOException {
-        for (int life = 1; life <= 2; life++) {
-            long term = 2L * life;
+    private void runWorkload(AcknowledgedState acknowledged) throws IOException {
+        for (int processRun = 1; processRun <= 2; processRun++) {
+            long term = 2L * processRun;
             SegmentedLog log = open();
             for (int i = 1; i <= 14; i++) {
                 long next = log.recovered().last().index() + i;
@@ -66,20 +66,20 @@ class DurableLogTest {
     }
 
     @Test
-    void whichever_operation_is_the_last_before_the_power_fails_nothing_acknowledged_is_lost() throws IOException {
+    void power_loss_after_any_operation_loses_no_acknowledged_write() throws IOException {
         int failures = 0;
         for (int count = 0; ; count++) {
             disk.wipe();
-            Acknowledged acknowledged = new Acknowledged();
+            AcknowledgedState acknowledged = new AcknowledgedState();
             disk.failAfter(count);
             boolean failed = false;
             try {
-                live(acknowledged);
+                runWorkload(acknowledged);
             } catch (IOException e) {
                 failed = true;
                 failures++;
             }
-            disk.losePower();
+            disk.simulatePowerLoss();
             try (SegmentedLog log = open()) {
                 assertThat(log.recovered().damage())
                         .as("after %d operations", count)
@@ -103,18 +103,18 @@ class DurableLogTest {
     }
 
     @Test
-    void what_an_earlier_life_left_unsynced_is_durable_once_it_was_found() throws IOException {
+    void recovery_makes_unsynced_entries_durable() throws IOException {
         SegmentedLog killed = open();
         killed.append(entries(entry(1, 1, 10)));
 
         assertThat(open().recovered().last().index()).isEqualTo(1);
-        disk.losePower();
+        disk.simulatePowerLoss();
 
         assertThat(open().recovered().last().index()).isEqualTo(1);
     }
 
     @Test
-    void what_was_not_synced_is_not_read() throws IOException {
+    void unsynced_entries_are_not_readable() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 2);
         log.append(entries(entry(1, 3, 10)));
@@ -134,21 +134,21 @@ class DurableLogTest {
     }
 
     @Test
-    void a_log_says_that_it_was_closed_when_all_before_is_durable() throws IOException {
+    void close_marker_is_written_after_earlier_batches_are_synced() throws IOException {
         SegmentedLog log = open();
         log.append(entries(entry(1, 1, 10)));
-        disk.operations();
+        disk.drainOperations();
         log.close();
         String file = "log/0000000000000001.log.new";
-        assertThat(disk.operations()).containsExactly("sync " + file, "write " + file, "sync " + file);
-        disk.losePower();
-        LogInspector.Verdict verdict = new LogInspector(disk, "log").verify();
-        assertThat(verdict.closed()).isTrue();
-        assertThat(verdict.last().index()).isEqualTo(1);
+        assertThat(disk.drainOperations()).containsExactly("sync " + file, "write " + file, "sync " + file);
+        disk.simulatePowerLoss();
+        LogInspector.VerificationResult result = new LogInspector(disk, "log").verify();
+        assertThat(result.closed()).isTrue();
+        assertThat(result.last().index()).isEqualTo(1);
     }
 
     @Test
-    void files_have_the_size_that_was_set_whatever_they_are_full_of() throws IOException {
+    void segments_have_configured_size_for_any_entry_size() throws IOException {
         for (int bytes = 100; bytes < 900; bytes += 3) {
             disk.wipe();
             SegmentedLog log = open();
@@ -164,12 +164,12 @@ class DurableLogTest {
     }
 
     @Test
-    void whoever_reads_what_is_being_compacted_finds_nothing() throws IOException {
+    void read_of_concurrently_compacted_entries_returns_nothing() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 20);
-        disk.before(operation -> {
+        disk.beforeOperation(operation -> {
             if (operation.startsWith("read ")) {
-                disk.before(any -> {});
+                disk.beforeOperation(any -> {});
                 log.compact(20);
             }
         });
@@ -178,23 +178,23 @@ class DurableLogTest {
     }
 
     @Test
-    void a_log_that_failed_takes_nothing_more() throws IOException {
+    void log_rejects_writes_after_io_error() throws IOException {
         for (String step : List.of("write", "sync")) {
             SegmentedLog log = open();
             disk.failOnce(step);
             assertThatIOException().isThrownBy(() -> append(log, 1, 1)).withMessage("Input/output error");
             assertThatIOException().isThrownBy(() -> append(log, 1, 1)).withMessageContaining("accepts no more writes");
             assertThatIOException().isThrownBy(log::sync).withMessageContaining("cannot be synced");
-            disk.operations();
+            disk.drainOperations();
             log.close();
-            assertThat(disk.operations()).as("no close marker is written").isEmpty();
-            assertThat(disk.open()).isEmpty();
-            disk.losePower();
+            assertThat(disk.drainOperations()).as("no close marker is written").isEmpty();
+            assertThat(disk.openFiles()).isEmpty();
+            disk.simulatePowerLoss();
         }
     }
 
     @Test
-    void a_write_that_does_not_fit_the_log_is_refused_and_harmless() throws IOException {
+    void invalid_write_is_rejected_and_log_stays_usable() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 3);
         assertThatIllegalArgumentException()
@@ -218,44 +218,46 @@ class DurableLogTest {
     }
 
     @Test
-    void every_file_is_closed_in_the_end() throws IOException {
+    void all_files_are_closed_after_close_or_failure() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 20);
         log.compact(10);
         log.prepareNextSegment();
         log.close();
-        assertThat(disk.open()).isEmpty();
+        assertThat(disk.openFiles()).isEmpty();
 
         SegmentedLog failing = open();
         failing.prepareNextSegment();
         disk.failOnce("rename log/spare");
         assertThatIOException().isThrownBy(() -> append(failing, 21, 40));
         failing.close();
-        assertThat(disk.open()).as("when the next segment cannot begin").isEmpty();
+        assertThat(disk.openFiles()).as("when the next segment cannot begin").isEmpty();
 
         SegmentedLog without = open();
         disk.failOnce("rename");
         assertThatIOException()
                 .isThrownBy(() -> append(without, without.recovered().last().index() + 1, 40));
         without.close();
-        assertThat(disk.open()).as("when there is no file ready for it").isEmpty();
+        assertThat(disk.openFiles()).as("when there is no file ready for it").isEmpty();
 
         LogSettings another = new LogSettings(4096, 1 << 20, 1, 1, 3, 7);
         assertThatIOException()
                 .isThrownBy(() -> SegmentedLog.open(disk, "log", another))
                 .withMessageContaining("belongs to member 2 (incarnation 7) in group 1 of cluster 1, not to member 3")
                 .withMessageContaining("Remove it from this directory");
-        assertThat(disk.open()).as("of another log").isEmpty();
+        assertThat(disk.openFiles()).as("of another log").isEmpty();
 
         for (String step : List.of("create", "write", "sync", "rename", "sync directory log")) {
             disk.failOnce(step);
             assertThatIOException().isThrownBy(this::open);
-            assertThat(disk.open()).as("when the log cannot be opened: " + step).isEmpty();
+            assertThat(disk.openFiles())
+                    .as("when the log cannot be opened: " + step)
+                    .isEmpty();
         }
     }
 
     @Test
-    void a_disk_without_space_for_the_next_segment_gets_back_what_was_taken() throws IOException {
+    void failed_preallocation_deletes_spare_file() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 5);
         assertThat(log.needsNextSegment()).isTrue();
@@ -263,7 +265,7 @@ class DurableLogTest {
             disk.failOnce(step);
             assertThatIOException().isThrownBy(log::prepareNextSegment);
             assertThat(disk.exists("log/spare")).isFalse();
-            assertThat(disk.open()).hasSize(1);
+            assertThat(disk.openFiles()).hasSize(1);
             assertThat(log.needsNextSegment()).isTrue();
         }
         log.prepareNextSegment();
@@ -274,19 +276,19 @@ class DurableLogTest {
     }
 
     @Test
-    void what_is_left_of_files_that_were_no_segments_yet_is_deleted() throws IOException {
+    void open_deletes_leftover_temporary_files() throws IOException {
         SegmentedLog log = open();
         log.prepareNextSegment();
         log.close();
         disk.put("log/0000000000000009.log.new", new byte[10]);
         disk.syncDirectory("log");
         open().close();
-        disk.losePower();
+        disk.simulatePowerLoss();
         assertThat(disk.list("log")).containsExactly("0000000000000001.log");
     }
 
     @Test
-    void a_compaction_that_failed_anywhere_can_be_repeated() throws IOException {
+    void failed_compaction_can_be_retried() throws IOException {
         for (String step : List.of("delete", "rename", "sync directory log", "open log/spare")) {
             SegmentedLog log = open();
             long last = log.recovered().last().index() + 40;
@@ -302,15 +304,15 @@ class DurableLogTest {
             assertThat(disk.list("log"))
                     .as("the newest segment and the spare file")
                     .hasSize(2);
-            disk.losePower();
+            disk.simulatePowerLoss();
             assertThat(open().recovered().damage()).isNull();
         }
     }
 
     @Test
-    void all_files_stay_however_often_a_log_is_opened() throws IOException {
+    void reopening_log_keeps_all_segments() throws IOException {
         append(open(), 1, 20);
-        for (int life = 0; life < 3; life++) {
+        for (int processRun = 0; processRun < 3; processRun++) {
             SegmentedLog log = open();
             assertThat(log.recovered().beforeFirst()).isEqualTo(EntryId.ZERO);
             assertThat(log.read(1, 3, 1 << 20)).hasSize(2);
@@ -320,7 +322,7 @@ class DurableLogTest {
     }
 
     @Test
-    void a_log_is_as_large_as_what_was_written_and_is_still_there() throws IOException {
+    void log_size_counts_written_bytes_of_remaining_segments() throws IOException {
         SegmentedLog log = open();
         assertThat(log.sizeBytes()).isEqualTo(SegmentHeader.BYTES);
         append(log, 1, 20);
@@ -331,7 +333,7 @@ class DurableLogTest {
     }
 
     @Test
-    void a_small_log_takes_little_space_and_a_spare_file_has_all_of_it() throws IOException {
+    void new_segment_is_small_and_preallocated_segment_has_full_size() throws IOException {
         SegmentedLog log = SegmentedLog.open(disk, "log", LARGE);
         assertThat(disk.bytes("log/0000000000000001.log")).hasSize(128 << 10);
         log.append(entries(entry(1, 1, 100)));
@@ -342,9 +344,9 @@ class DurableLogTest {
         log.compact(2);
         assertThat(disk.exists("log/spare")).as("a file that is too small").isFalse();
 
-        disk.operations();
+        disk.drainOperations();
         log.prepareNextSegment();
-        assertThat(disk.operations().stream().filter("sync log/spare"::equals))
+        assertThat(disk.drainOperations().stream().filter("sync log/spare"::equals))
                 .as("preallocation syncs in steps")
                 .hasSize(2);
         log.append(entries(entry(1, 3, 200 << 10)));
@@ -354,7 +356,7 @@ class DurableLogTest {
 
     /** Figure 8(d) of the Raft paper: S5's entry from term 3 replaces S1's entries from terms 2 and 4. */
     @Test
-    void entries_may_be_replaced_by_those_of_an_earlier_term() throws IOException {
+    void entries_can_be_replaced_by_entries_of_earlier_term() throws IOException {
         SegmentedLog log = open();
         log.append(entries(entry(1, 1, 10), entry(2, 2, 10), entry(4, 3, 10)));
         log.append(new Write(null, 2, List.of(entry(3, 2, 10)), null));
@@ -363,7 +365,7 @@ class DurableLogTest {
     }
 
     @Test
-    void the_newest_entries_are_kept_in_memory_as_far_as_they_fit() throws IOException {
+    void recovery_caches_newest_entries_up_to_cache_size() throws IOException {
         append(open(), 1, 24);
         LogSettings forThree = new LogSettings(4096, 3L * entry(1, 1, 500).encodedLength(), 1, 1, 2, 7);
 
@@ -373,18 +375,19 @@ class DurableLogTest {
     }
 
     @Test
-    void a_write_that_is_larger_than_the_spare_file_gets_one_of_its_own() throws IOException {
+    void write_larger_than_spare_file_gets_new_segment() throws IOException {
         SegmentedLog log = open();
         log.prepareNextSegment();
         log.append(entries(entry(1, 1, 10_000)));
         assertThat(disk.exists("log/spare")).isTrue();
-        assertThat(log.newest().header.fileBytes()).isGreaterThan(log.newest().used());
+        assertThat(log.activeSegment().header.fileBytes())
+                .isGreaterThan(log.activeSegment().usedBytes());
     }
 
     @Test
-    void a_file_that_shrinks_while_it_is_copied_is_not_replaced_by_the_copy() throws IOException {
+    void open_fails_if_segment_shrinks_while_being_copied() throws IOException {
         append(open(), 1, 3);
-        disk.before(operation -> {
+        disk.beforeOperation(operation -> {
             if (operation.startsWith("create ")) {
                 disk.put("log/0000000000000001.log", new byte[700]);
             }
@@ -393,9 +396,9 @@ class DurableLogTest {
     }
 
     @Test
-    void a_log_can_be_closed_while_its_next_file_is_made() throws IOException {
+    void log_can_be_closed_during_preallocation() throws IOException {
         SegmentedLog log = open();
-        disk.before(operation -> {
+        disk.beforeOperation(operation -> {
             if (operation.equals("sync log/spare")) {
                 log.close();
             }
@@ -405,11 +408,11 @@ class DurableLogTest {
     }
 
     @Test
-    void the_newest_entry_is_in_memory_however_many_files_of_votes_follow_it() throws IOException {
+    void last_entry_is_cached_even_if_later_segments_hold_only_votes() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 3);
         for (int term = 1; term <= 200; term++) {
-            log.append(state(term, 1, 0));
+            log.append(hardStateWrite(term, 1, 0));
         }
         log.close();
         LogSettings forOne = new LogSettings(4096, 1, 1, 1, 2, 7);
@@ -420,7 +423,7 @@ class DurableLogTest {
     }
 
     @Test
-    void a_compaction_does_not_bring_back_what_a_snapshot_has_replaced() throws IOException {
+    void compaction_does_not_move_first_index_back_before_snapshot() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 20);
         log.append(new Write(new EntryId(2, 100), 0, List.of(), null));
@@ -430,14 +433,14 @@ class DurableLogTest {
     }
 
     @Test
-    void a_compaction_that_has_nothing_to_give_up_changes_nothing() throws IOException {
+    void compaction_without_obsolete_segments_changes_nothing() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 20);
         log.compact(14);
-        disk.operations();
+        disk.drainOperations();
         log.compact(5);
         assertThat(log.firstIndex()).isEqualTo(13);
-        assertThat(disk.operations()).isEmpty();
+        assertThat(disk.drainOperations()).isEmpty();
 
         log.append(new Write(new EntryId(1, 4), 0, List.of(entry(1, 5, 10)), null));
         log.sync();
@@ -446,37 +449,37 @@ class DurableLogTest {
     }
 
     @Test
-    void what_is_in_a_full_file_is_durable_and_can_be_read_without_a_sync() throws IOException {
+    void entries_in_sealed_segment_are_durable_without_explicit_sync() throws IOException {
         SegmentedLog log = open();
         for (int index = 1; index <= 7; index++) {
             log.append(entries(entry(1, index, 500)));
         }
         assertThat(log.read(1, 8, 1 << 20)).hasSize(6);
-        disk.losePower();
+        disk.simulatePowerLoss();
         assertThat(open().recovered().last().index()).isEqualTo(6);
     }
 
     /** A full disk must fail the creation of a segment, not the sealing of one that holds acknowledged entries. */
     @Test
-    void the_file_of_a_large_write_has_room_for_its_footer_from_the_start() throws IOException {
+    void segment_for_large_write_preallocates_its_footer() throws IOException {
         String file = "log/0000000000000002.log";
         SegmentedLog log = open();
         log.append(entries(entry(1, 1, 70_000), entry(1, 2, 70_000), entry(1, 3, 10)));
         int size = disk.bytes(file).length;
         append(log, 4, 4);
         assertThat(disk.bytes(file)).hasSize(size);
-        assertThat(new LogInspector(disk, "log").verify().brokenFooters()).isEmpty();
+        assertThat(new LogInspector(disk, "log").verify().corruptFooters()).isEmpty();
     }
 
     @Test
-    void the_newest_file_has_the_size_that_was_set_in_the_next_life_too() throws IOException {
+    void newest_segment_keeps_configured_size_after_restart() throws IOException {
         append(open(), 1, 3);
         open().close();
         assertThat(disk.bytes("log/0000000000000001.log")).hasSize(4096);
     }
 
     @Test
-    void of_a_large_file_the_next_life_takes_what_was_written_and_a_little_room() throws IOException {
+    void restart_shrinks_large_segment_to_used_size_plus_headroom() throws IOException {
         LogSettings settings = new LogSettings(2 << 20, 1 << 20, 1, 1, 2, 7);
         SegmentedLog killed = SegmentedLog.open(disk, "log", settings);
         killed.prepareNextSegment();
@@ -487,11 +490,11 @@ class DurableLogTest {
 
         assertThat(log.read(1, 2, 1)).hasSize(1);
         assertThat(disk.bytes("log/0000000000000002.log"))
-                .hasSize((int) log.newest().used() + (64 << 10));
+                .hasSize((int) log.activeSegment().usedBytes() + (64 << 10));
     }
 
     @Test
-    void a_spare_file_is_not_made_of_what_a_failed_compaction_left() throws IOException {
+    void preallocation_replaces_spare_file_left_by_failed_compaction() throws IOException {
         SegmentedLog log = open();
         log.append(entries(entry(1, 1, 10_000)));
         log.compact(1); // The empty first segment is recycled as the next segment.
@@ -505,16 +508,16 @@ class DurableLogTest {
     }
 
     @Test
-    void a_block_that_is_begun_is_written_whole_so_that_nobody_has_to_read_it_first() throws IOException {
+    void writes_are_padded_to_block_boundary() throws IOException {
         try (SegmentedLog log = SegmentedLog.open(disk, "log", LARGE)) {
             Random random = new Random(1);
             long written = 4096; // Writing the segment header has already touched the first block.
             for (int index = 1; index <= 40; index++) {
-                long position = log.newest().used();
+                long position = log.activeSegment().usedBytes();
                 log.append(Writes.entries(entry(1, index, random.nextInt(5000))));
 
-                long end = position + disk.lastSource().limit();
-                long used = log.newest().used();
+                long end = position + disk.lastWriteBuffer().limit();
+                long used = log.activeSegment().usedBytes();
                 assertThat(end).isEqualTo(used > written ? (used + 4095) / 4096 * 4096 : used);
                 written = Math.max(written, end);
             }
@@ -522,8 +525,8 @@ class DurableLogTest {
     }
 
     @Test
-    void a_small_file_is_not_replaced_by_one_that_is_too_large_to_be_read() throws IOException {
-        ReplacedFile file = new ReplacedFile(disk, "", "small", 1);
+    void atomic_file_rejects_contents_above_size_limit() throws IOException {
+        AtomicFile file = new AtomicFile(disk, "", "small", 1);
         ByteBuffer largest = ByteBuffer.allocate((16 << 20) - 8);
         file.write(largest);
 
@@ -535,14 +538,14 @@ class DurableLogTest {
     }
 
     @Test
-    void writes_share_one_buffer_and_a_huge_one_is_not_kept() throws IOException {
+    void write_buffer_is_reused_unless_oversized() throws IOException {
         try (SegmentedLog log = open()) {
             log.append(Writes.entries(entry(1, 1, 9 << 20)));
             log.append(Writes.entries(entry(1, 2, 10)));
-            ByteBuffer buffer = disk.lastSource();
+            ByteBuffer buffer = disk.lastWriteBuffer();
             log.append(Writes.entries(entry(1, 3, 10)));
 
-            assertThat(disk.lastSource()).isSameAs(buffer);
+            assertThat(disk.lastWriteBuffer()).isSameAs(buffer);
             assertThat(buffer.capacity()).isLessThan(9 << 20);
         }
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InterruptedCompactionTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
 
     private SegmentedLog open() throws IOException {
         return SegmentedLog.open(disk, "log", SETTINGS);
@@ -31,7 +31,7 @@ class InterruptedCompactionTest {
      * Writes entries 1 to 13, truncates from {@code from} in the third segment, and appends up to entry 30. Six entries
      * fill a segment.
      */
-    private SegmentedLog withTruncation(int from) throws IOException {
+    private SegmentedLog createLogWithTruncation(int from) throws IOException {
         SegmentedLog log = open();
         append(log, 1, 13);
         log.append(new Write(null, from, List.of(entry(2, from, 500)), null));
@@ -43,8 +43,8 @@ class InterruptedCompactionTest {
     }
 
     @Test
-    void a_log_does_not_begin_behind_entries_that_a_later_file_cuts_off() throws IOException {
-        SegmentedLog log = withTruncation(5);
+    void compaction_keeps_segments_that_later_truncation_refers_to() throws IOException {
+        SegmentedLog log = createLogWithTruncation(5);
         log.compact(8);
         assertThat(log.firstIndex()).as("files before the truncation stay").isEqualTo(1);
         log.compact(10);
@@ -56,12 +56,12 @@ class InterruptedCompactionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5, 6, 7, 8})
-    void a_compaction_that_is_interrupted_anywhere_leaves_a_whole_log(int truncateFrom) throws IOException {
+    void compaction_interrupted_at_any_step_leaves_log_intact(int truncateFrom) throws IOException {
         boolean done = false;
         int failures = 0;
         for (int count = 0; !done; count++) {
             disk.wipe();
-            SegmentedLog log = withTruncation(truncateFrom);
+            SegmentedLog log = createLogWithTruncation(truncateFrom);
             disk.failAfter(count);
             try {
                 log.compact(30);
@@ -69,7 +69,7 @@ class InterruptedCompactionTest {
             } catch (IOException e) {
                 failures++;
             }
-            disk.losePower();
+            disk.simulatePowerLoss();
 
             SegmentedLog found = open();
             Recovered recovered = found.recovered();
@@ -87,7 +87,7 @@ class InterruptedCompactionTest {
     }
 
     @Test
-    void a_truncation_behind_the_beginning_is_damage_if_no_later_file_takes_over() throws IOException {
+    void truncation_before_log_start_is_corruption_if_no_segment_follows() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 13);
         log.append(new Write(null, 5, List.of(entry(2, 5, 500)), null));
@@ -100,7 +100,7 @@ class InterruptedCompactionTest {
     }
 
     @Test
-    void a_snapshot_that_was_installed_later_ends_what_a_truncation_asks_of_older_files() throws IOException {
+    void later_snapshot_makes_truncation_before_log_start_harmless() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 13);
         log.append(new Write(null, 5, List.of(entry(2, 5, 10)), null));
@@ -115,8 +115,8 @@ class InterruptedCompactionTest {
     }
 
     @Test
-    void a_later_file_does_not_take_over_if_one_is_missing_between() throws IOException {
-        withTruncation(5);
+    void segment_gap_after_interrupted_compaction_is_reported_as_corruption() throws IOException {
+        createLogWithTruncation(5);
         disk.delete("log/0000000000000001.log");
         disk.delete("log/0000000000000004.log");
         assertThat(requireNonNull(open().recovered().damage()).what()).contains("cannot be read from there on");

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class MemberFileTest {
     private static final int MAGIC = 0x464C4D42;
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
-    private final ReplacedFile file = new ReplacedFile(disk, "some", "thing", 42);
+    private final PowerLossDisk disk = new PowerLossDisk();
+    private final AtomicFile file = new AtomicFile(disk, "some", "thing", 42);
 
     private static ByteBuffer body(int... bytes) {
         ByteBuffer body = ByteBuffer.allocate(bytes.length);
@@ -25,23 +25,23 @@ class MemberFileTest {
     }
 
     @Test
-    void what_was_written_last_outlives_a_loss_of_power_and_so_does_its_end() throws IOException {
+    void write_and_delete_survive_power_loss() throws IOException {
         file.write(body(1, 2, 3));
         file.write(body(4, 5));
-        disk.losePower();
+        disk.simulatePowerLoss();
         assertThat(file.read()).contains(body(4, 5));
 
         file.write(body());
         assertThat(file.read()).contains(body());
 
         file.delete();
-        disk.losePower();
+        disk.simulatePowerLoss();
         assertThat(file.read()).isEmpty();
-        assertThat(disk.open()).isEmpty();
+        assertThat(disk.openFiles()).isEmpty();
     }
 
     @Test
-    void a_replacement_that_fails_leaves_what_was_there() throws IOException {
+    void failed_replacement_keeps_old_contents() throws IOException {
         file.write(body(1, 2, 3));
         for (String step : new String[] {"write some/thing.tmp", "sync some/thing.tmp", "rename some/thing.tmp"}) {
             disk.failOnce(step);
@@ -54,61 +54,61 @@ class MemberFileTest {
     }
 
     @Test
-    void what_can_be_read_does_not_go_any_more() throws IOException {
+    void read_makes_contents_durable() throws IOException {
         disk.failOnce("sync directory some");
         assertThatIOException().isThrownBy(() -> file.write(body(1, 2, 3)));
         assertThat(file.read()).isPresent();
 
-        disk.losePower();
+        disk.simulatePowerLoss();
 
         assertThat(file.read()).contains(body(1, 2, 3));
     }
 
     @Test
-    void a_file_that_is_not_what_was_written_is_damaged() throws IOException {
+    void bit_flip_or_wrong_size_is_reported_as_corruption() throws IOException {
         file.write(body(1, 2, 3));
         byte[] whole = disk.bytes("some/thing");
         for (int at = 0; at < whole.length; at++) {
             disk.put("some/thing", whole);
             disk.flipBit("some/thing", at);
-            assertThatDamaged("its checksum does not match");
+            assertCorrupt("its checksum does not match");
         }
         for (int length = 0; length < whole.length; length++) {
             disk.put("some/thing", Arrays.copyOf(whole, length));
-            assertThatDamaged(length < 8 ? "it has " + length + " bytes" : "its checksum does not match");
+            assertCorrupt(length < 8 ? "it has " + length + " bytes" : "its checksum does not match");
         }
         disk.put("some/thing", new byte[(16 << 20) + 1]);
-        assertThatDamaged("it has 16777217 bytes");
-        assertThat(disk.open()).isEmpty();
+        assertCorrupt("it has 16777217 bytes");
+        assertThat(disk.openFiles()).isEmpty();
     }
 
-    private void assertThatDamaged(String how) {
-        assertThatExceptionOfType(ReplacedFile.DamagedException.class)
+    private void assertCorrupt(String how) {
+        assertThatExceptionOfType(AtomicFile.CorruptFileException.class)
                 .isThrownBy(file::read)
                 .withMessage("some/thing is corrupt: " + how);
     }
 
     @Test
-    void a_directory_is_formatted_once() throws IOException {
+    void directory_is_formatted_once() throws IOException {
         MemberFile made = MemberFile.openOrCreate(disk, 1, 2, () -> 77);
         assertThat(made).isEqualTo(new MemberFile(1, 2, 77, new MemberFile.Origin(1, 77), false, true));
-        disk.losePower();
+        disk.simulatePowerLoss();
         MemberFile found = MemberFile.openOrCreate(disk, 1, 2, () -> 78);
         assertThat(found).isEqualTo(new MemberFile(1, 2, 77, new MemberFile.Origin(1, 77), false, false));
     }
 
     @Test
-    void a_recovered_member_keeps_its_origin_and_is_unfinished_until_all_groups_know() throws IOException {
-        MemberFile recovered = MemberFile.openOrCreate(disk, 1, 2, () -> 77).recovered(9, 88);
+    void disaster_recovery_keeps_original_ids_and_stays_pending_until_finished() throws IOException {
+        MemberFile recovered = MemberFile.openOrCreate(disk, 1, 2, () -> 77).withRecoveryStarted(9, 88);
         recovered.write(disk);
         assertThat(MemberFile.read(disk)).contains(new MemberFile(9, 2, 88, new MemberFile.Origin(1, 77), true, false));
-        recovered.finished().write(disk);
+        recovered.withRecoveryFinished().write(disk);
         assertThat(MemberFile.read(disk))
                 .contains(new MemberFile(9, 2, 88, new MemberFile.Origin(1, 77), false, false));
     }
 
     @Test
-    void the_directory_of_somebody_else_is_refused_with_advice() throws IOException {
+    void directory_of_another_member_is_rejected_with_advice() throws IOException {
         MemberFile member = MemberFile.openOrCreate(disk, 1, 2, () -> 77);
         assertThatIOException()
                 .isThrownBy(() -> MemberFile.openOrCreate(disk, 1, 3, () -> 78))
@@ -116,7 +116,7 @@ class MemberFileTest {
         assertThatIOException()
                 .isThrownBy(() -> MemberFile.openOrCreate(disk, 9, 2, () -> 78))
                 .withMessageContaining("If cluster 1 was recovered from a disaster as cluster 9");
-        member.recovered(9, 88).write(disk);
+        member.withRecoveryStarted(9, 88).write(disk);
         assertThatIOException()
                 .isThrownBy(() -> MemberFile.openOrCreate(disk, 1, 2, () -> 78))
                 .withMessageContaining("It was recovered from a disaster: the cluster is 9 now");
@@ -127,11 +127,11 @@ class MemberFileTest {
         MemberFile.openOrCreate(disk, 1, 2, () -> 77);
         MemberFile before = MemberFile.read(disk).orElseThrow();
 
-        MemberFile.requireStrictReaders(disk);
+        MemberFile.upgradeToStrictFormat(disk);
         assertThat(MemberFile.read(disk)).contains(before);
 
-        before.recovered(9, 88).write(disk);
-        assertThat(new ReplacedFile(disk, "", "member", MAGIC)
+        before.withRecoveryStarted(9, 88).write(disk);
+        assertThat(new AtomicFile(disk, "", "member", MAGIC)
                         .read()
                         .orElseThrow()
                         .getInt())
@@ -139,8 +139,8 @@ class MemberFileTest {
     }
 
     @Test
-    void the_file_of_another_version_is_not_read() throws IOException {
-        ReplacedFile member = new ReplacedFile(disk, "", "member", MAGIC);
+    void unsupported_format_version_is_rejected() throws IOException {
+        AtomicFile member = new AtomicFile(disk, "", "member", MAGIC);
         member.write(ByteBuffer.allocate(45).putInt(0, 4));
         assertThatIOException()
                 .isThrownBy(() -> MemberFile.read(disk))
@@ -154,26 +154,26 @@ class MemberFileTest {
     }
 
     @Test
-    void a_file_of_sixteen_mebibytes_is_the_largest_that_is_read() throws IOException {
+    void file_of_maximum_size_can_be_read() throws IOException {
         file.write(ByteBuffer.allocate((16 << 20) - 8));
         assertThat(file.read()).isPresent();
     }
 
     @Test
-    void a_file_that_is_cut_while_it_is_read_is_damaged() throws IOException {
+    void file_truncated_during_read_is_reported_as_corrupt() throws IOException {
         file.write(body(1, 2, 3));
-        disk.before(operation -> {
+        disk.beforeOperation(operation -> {
             if (operation.startsWith("read ")) {
                 disk.put("some/thing", new byte[2]);
             }
         });
-        assertThatDamaged("its checksum does not match");
+        assertCorrupt("its checksum does not match");
     }
 
     /** The parent directory may not exist either, so syncing it would fail. */
     @Test
-    void deleting_what_was_never_written_does_nothing() throws IOException {
+    void deleting_missing_file_does_nothing() throws IOException {
         file.delete();
-        assertThat(disk.operations()).isEmpty();
+        assertThat(disk.drainOperations()).isEmpty();
     }
 }

@@ -29,7 +29,7 @@ class NioDiskTest {
     Path directory;
 
     @Test
-    void files_are_made_listed_renamed_cut_and_deleted() throws IOException {
+    void files_can_be_created_listed_renamed_truncated_and_deleted() throws IOException {
         NioDisk disk = new NioDisk(directory);
         disk.createDirectories("a/b");
         assertThat(disk.list("a/b")).isEmpty();
@@ -62,7 +62,7 @@ class NioDiskTest {
     }
 
     @Test
-    void who_only_looks_cannot_write_or_make_files() throws IOException {
+    void read_only_disk_cannot_write_or_create_files() throws IOException {
         Files.write(directory.resolve("file"), new byte[] {7});
         NioDisk disk = NioDisk.readOnly(directory);
         try (DiskFile file = disk.open("file", true)) {
@@ -75,7 +75,7 @@ class NioDiskTest {
     }
 
     @Test
-    void a_lock_that_was_given_back_can_be_taken_again() throws Exception {
+    void released_lock_can_be_acquired_again() throws Exception {
         NioDisk disk = new NioDisk(directory);
         disk.lock("LOCK").close();
         try (AutoCloseable lock = disk.lock("LOCK")) {
@@ -85,11 +85,11 @@ class NioDiskTest {
     }
 
     @Test
-    void a_directory_that_another_process_has_locked_is_refused() throws Exception {
+    void directory_that_another_process_has_locked_is_refused() throws Exception {
         NioDisk disk = new NioDisk(directory);
         Process other = LockingProcess.start(directory);
-        try (BufferedReader answer = other.inputReader()) {
-            assertThat(answer.readLine()).isEqualTo("locked");
+        try (BufferedReader output = other.inputReader()) {
+            assertThat(output.readLine()).isEqualTo("locked");
             assertThatIOException()
                     .isThrownBy(() -> disk.lock("LOCK"))
                     .withMessageContaining("another process uses this data directory");
@@ -102,15 +102,15 @@ class NioDiskTest {
 
     /** POSIX releases all of a process's locks on a file when any of its descriptors is closed. */
     @Test
-    void a_second_attempt_in_the_same_process_does_not_let_another_one_in() throws Exception {
+    void failed_second_lock_attempt_does_not_release_first_lock() throws Exception {
         NioDisk disk = new NioDisk(directory);
         AutoCloseable lock = disk.lock("LOCK");
         assertThatIOException().isThrownBy(() -> new NioDisk(directory).lock("LOCK"));
 
         Process other = LockingProcess.start(directory);
         other.getOutputStream().close();
-        try (BufferedReader answer = other.inputReader()) {
-            assertThat(answer.readLine()).isEqualTo("refused");
+        try (BufferedReader output = other.inputReader()) {
+            assertThat(output.readLine()).isEqualTo("refused");
         }
         lock.close();
     }
@@ -120,7 +120,7 @@ class NioDiskTest {
      * attempted.
      */
     @Test
-    void a_sync_that_was_not_carried_out_does_not_pass_for_done() throws IOException {
+    void sync_on_interrupted_thread_throws() throws IOException {
         NioDisk disk = new NioDisk(directory);
         try (DiskFile file = disk.open("file", true)) {
             Thread.currentThread().interrupt();
@@ -133,18 +133,18 @@ class NioDiskTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void a_lock_that_is_refused_leaves_no_file_open() throws IOException {
+    void lock_that_is_refused_leaves_no_file_open() throws IOException {
         Path file = directory.toRealPath().resolve("LOCK");
         try (FileChannel other = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
             assertThat(other.tryLock()).isNotNull();
             assertThatIOException().isThrownBy(() -> new NioDisk(directory).lock("LOCK"));
         }
         try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
-            assertThat(open.filter(descriptor -> leadsTo(descriptor, file))).isEmpty();
+            assertThat(open.filter(descriptor -> isLinkTo(descriptor, file))).isEmpty();
         }
     }
 
-    private static boolean leadsTo(Path link, Path file) {
+    private static boolean isLinkTo(Path link, Path file) {
         try {
             return Files.readSymbolicLink(link).equals(file);
         } catch (IOException e) {

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 class ReadEntriesTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
     private static final String FIRST = "log/0000000000000001.log";
-    private static final int EACH = entry(1, 1, 500).encodedLength();
+    private static final int ENTRY_BYTES = entry(1, 1, 500).encodedLength();
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
 
     private SegmentedLog open() throws IOException {
         return SegmentedLog.open(disk, "log", SETTINGS);
@@ -34,19 +34,19 @@ class ReadEntriesTest {
 
     /** Returns the file offset of an entry that {@link Writes#append} wrote. */
     private static int offset(int index) {
-        return SegmentHeader.BYTES + index * Batch.HEADER_BYTES + (index - 1) * EACH;
+        return SegmentHeader.BYTES + index * Batch.HEADER_BYTES + (index - 1) * ENTRY_BYTES;
     }
 
     @Test
-    void no_entry_is_added_once_the_bytes_that_were_asked_for_are_there() throws IOException {
+    void read_stops_at_byte_limit() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 5);
-        assertThat(log.read(1, 6, 2 * EACH)).hasSize(2);
-        assertThat(log.read(1, 6, 2 * EACH + 1)).hasSize(3);
+        assertThat(log.read(1, 6, 2 * ENTRY_BYTES)).hasSize(2);
+        assertThat(log.read(1, 6, 2 * ENTRY_BYTES + 1)).hasSize(3);
     }
 
     @Test
-    void an_entry_is_read_whole_however_much_larger_it_is_than_what_was_asked_for() throws IOException {
+    void entry_larger_than_byte_limit_is_read_completely() throws IOException {
         SegmentedLog log = open();
         Entry large = entry(1, 1, 200_000);
         log.append(entries(large));
@@ -55,7 +55,7 @@ class ReadEntriesTest {
     }
 
     @Test
-    void all_of_a_range_is_read_wherever_in_a_long_batch_it_ends() throws IOException {
+    void range_ending_anywhere_in_large_batch_is_read_completely() throws IOException {
         for (int count = 1; count <= 10; count++) {
             disk.wipe();
             SegmentedLog log = open();
@@ -72,11 +72,11 @@ class ReadEntriesTest {
     }
 
     @Test
-    void a_file_that_is_cut_while_the_log_is_in_use_is_reported() throws IOException {
+    void read_fails_if_segment_is_truncated_while_open() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 2);
         byte[] whole = disk.bytes(FIRST);
-        for (int size = offset(1) + EACH; size < offset(2) + EACH; size += 7) {
+        for (int size = offset(1) + ENTRY_BYTES; size < offset(2) + ENTRY_BYTES; size += 7) {
             disk.put(FIRST, Arrays.copyOf(whole, size));
             assertThatIOException()
                     .as("cut to %d", size)
@@ -86,7 +86,7 @@ class ReadEntriesTest {
     }
 
     @Test
-    void a_length_that_cannot_be_is_reported_where_it_stands_and_not_followed() throws IOException {
+    void invalid_entry_length_is_reported_with_its_offset() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 2);
         for (int length : List.of(-1, 501, Integer.MAX_VALUE)) {
@@ -102,11 +102,11 @@ class ReadEntriesTest {
 
     /** Simulates a misdirected disk write. */
     @Test
-    void a_whole_entry_in_the_place_of_another_is_not_handed_out() throws IOException {
+    void valid_entry_at_wrong_offset_is_reported_as_corrupt() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 3);
         byte[] bytes = disk.bytes(FIRST);
-        System.arraycopy(bytes, offset(3), bytes, offset(2), EACH);
+        System.arraycopy(bytes, offset(3), bytes, offset(2), ENTRY_BYTES);
         disk.put(FIRST, bytes);
         assertThatIOException()
                 .isThrownBy(() -> log.read(2, 3, 1))
@@ -115,7 +115,7 @@ class ReadEntriesTest {
 
     /** The leader's entries replace those that conflict with them (§5.3), though both stay in the file. */
     @Test
-    void entries_that_were_replaced_are_not_read_wherever_in_a_large_file_they_began() throws IOException {
+    void read_skips_truncated_entries_anywhere_in_large_segment() throws IOException {
         int count = 12;
         for (int from = 1; from <= count; from++) {
             disk.wipe();
@@ -141,11 +141,11 @@ class ReadEntriesTest {
 
     /** The writer may change a segment just after a reader has chosen it. */
     @Test
-    void a_segment_has_nothing_for_who_asks_for_an_entry_before_its_first() throws IOException {
+    void read_before_first_index_of_segment_returns_nothing() throws IOException {
         SegmentedLog log = open();
         append(log, 1, 8);
         List<Entry> found = new ArrayList<>();
-        log.newest().read(6, 9, 1 << 20, found);
+        log.activeSegment().read(6, 9, 1 << 20, found);
         assertThat(found).isEmpty();
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class RecoveredLogTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
     private SegmentedLog log = newLog();
 
     private SegmentedLog newLog() {
@@ -54,7 +54,7 @@ class RecoveredLogTest {
     }
 
     @Test
-    void configurations_go_with_the_entries_that_brought_them() throws IOException {
+    void truncation_and_reset_remove_configurations_of_removed_entries() throws IOException {
         log.append(entries(entry(1, 1, 1), configuration(1, 2, 7), entry(1, 3, 1), configuration(2, 4, 8)));
         ConfigurationEntry first = new ConfigurationEntry(new EntryId(1, 2), voter(7));
         ConfigurationEntry second = new ConfigurationEntry(new EntryId(2, 4), voter(8));
@@ -74,7 +74,7 @@ class RecoveredLogTest {
     }
 
     @Test
-    void the_last_entry_has_the_right_term_wherever_the_log_is_cut() throws IOException {
+    void last_entry_has_correct_term_after_any_truncation() throws IOException {
         List<Entry> all = new ArrayList<>();
         long[] terms = {1, 1, 2, 2, 2, 5, 6, 6};
         for (long term : terms) {
@@ -94,7 +94,7 @@ class RecoveredLogTest {
     }
 
     @Test
-    void nothing_is_left_of_files_behind_whose_end_the_log_begins() throws IOException {
+    void terms_and_configurations_before_log_start_are_discarded() throws IOException {
         log.append(entries(configuration(1, 1, 7), entry(1, 2, 3000)));
         log.append(entries(entry(2, 3, 3000)));
         log.append(new Write(null, 2, List.of(entry(3, 2, 3000)), null));
@@ -110,7 +110,7 @@ class RecoveredLogTest {
     }
 
     @Test
-    void a_snapshot_drops_all_entries_though_a_truncation_comes_with_it() throws IOException {
+    void snapshot_reset_combined_with_truncation_drops_all_old_entries() throws IOException {
         log.append(entries(entry(1, 1, 10), entry(1, 2, 10)));
         log.append(new Write(new EntryId(3, 10), 11, List.of(entry(4, 11, 10)), null));
         log.sync();
@@ -119,7 +119,7 @@ class RecoveredLogTest {
     }
 
     @Test
-    void a_configuration_that_was_cut_off_is_gone_though_the_log_begins_behind_the_cut() throws IOException {
+    void truncated_configuration_is_not_recovered_after_interrupted_compaction() throws IOException {
         log.append(entries(entry(1, 1, 1), entry(1, 2, 3000)));
         log.append(entries(configuration(1, 3, 7), entry(1, 4, 3000)));
         log.append(new Write(null, 2, List.of(entry(2, 2, 1)), null));

@@ -18,10 +18,10 @@ class SegmentFooterTest {
     private static final int START = SegmentHeader.BYTES;
     private static final int SIZE = START + SegmentFooter.TRAILER_BYTES;
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
 
     /** Returns the smallest file that has a footer: it has no entries and no unused space. */
-    private static byte[] smallest() {
+    private static byte[] smallestSegment() {
         SegmentFooter footer = new SegmentFooter(5, new EntryId(6, 7), START, SegmentIndex.EMPTY);
         byte[] bytes = new byte[SIZE];
         footer.encode(SALT).get(bytes, START, footer.bytes());
@@ -36,43 +36,43 @@ class SegmentFooterTest {
     }
 
     @Test
-    void a_segment_without_entries_has_one_too() throws IOException {
-        assertThat(read(smallest())).isEqualTo(new Summary(5, new EntryId(6, 7), 1, 0, START, 0));
+    void footer_of_empty_segment_round_trips() throws IOException {
+        assertThat(read(smallestSegment())).isEqualTo(new Summary(5, new EntryId(6, 7), 1, 0, START, 0));
     }
 
     @Test
-    void with_a_wrong_bit_or_cut_off_it_is_none() throws IOException {
+    void corrupt_or_truncated_footer_is_rejected() throws IOException {
         for (int bit = START * 8; bit < SIZE * 8; bit++) {
-            byte[] bytes = smallest();
+            byte[] bytes = smallestSegment();
             bytes[bit / 8] ^= (byte) (1 << (bit % 8));
             assertThat(read(bytes)).as("bit %d", bit).isNull();
         }
-        ByteBuffer negative = ByteBuffer.wrap(smallest());
+        ByteBuffer negative = ByteBuffer.wrap(smallestSegment());
         negative.putInt(SIZE - 8, -5);
         assertThat(read(negative.array())).as("negative mark count").isNull();
         for (int length = 0; length < SIZE; length++) {
-            assertThat(read(Arrays.copyOf(smallest(), length)))
+            assertThat(read(Arrays.copyOf(smallestSegment(), length)))
                     .as("%d bytes", length)
                     .isNull();
         }
     }
 
     @Test
-    void cut_off_under_the_readers_eyes_it_is_none() throws IOException {
+    void footer_truncated_during_read_is_rejected() throws IOException {
         for (int reads = 0; reads < 2; reads++) {
             int[] left = {reads};
-            disk.before(operation -> {
+            disk.beforeOperation(operation -> {
                 if (operation.startsWith("read ") && left[0]-- == 0) {
-                    disk.put("file", Arrays.copyOf(smallest(), START + 10));
+                    disk.put("file", Arrays.copyOf(smallestSegment(), START + 10));
                 }
             });
-            assertThat(read(smallest())).as("after %d reads", reads).isNull();
+            assertThat(read(smallestSegment())).as("after %d reads", reads).isNull();
         }
     }
 
     @Test
-    void the_end_of_another_kind_of_file_is_none() throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(smallest());
+    void footer_with_wrong_magic_number_is_rejected() throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(smallestSegment());
         bytes.putLong(START, 42);
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.array(), START, SIZE - START - 4);

@@ -19,12 +19,12 @@ class SegmentHeaderTest {
             1, new SegmentHeader.Owner(2, 3, 4, 5), 6, new EntryId(7, 8), new HardState(9, 10, 11), 12);
 
     @Test
-    void it_is_read_as_it_was_written() throws IOException {
+    void header_round_trips() throws IOException {
         assertThat(SegmentHeader.decode(header.encode())).isEqualTo(header);
     }
 
     @Test
-    void with_a_wrong_bit_or_cut_off_it_is_none() throws IOException {
+    void corrupt_or_truncated_header_is_rejected() throws IOException {
         for (int bit = 0; bit < SegmentHeader.BYTES * 8; bit++) {
             ByteBuffer bytes = header.encode();
             bytes.put(bit / 8, (byte) (bytes.get(bit / 8) ^ 1 << bit % 8));
@@ -39,20 +39,21 @@ class SegmentHeaderTest {
 
     /** Treating a newer format as corruption would start a repair that discards a valid log. */
     @Test
-    void of_a_later_version_it_is_refused_and_not_taken_for_damaged() {
-        ByteBuffer later = sealed(header.encode().putInt(VERSION, 3));
+    void newer_format_is_reported_as_unsupported_instead_of_corrupt() {
+        ByteBuffer later = withValidChecksum(header.encode().putInt(VERSION, 3));
         assertThatIOException()
                 .isThrownBy(() -> SegmentHeader.decode(later))
                 .withMessageStartingWith("a log segment has format 3, this version reads format 2");
     }
 
     @Test
-    void the_head_of_another_kind_of_file_is_none() throws IOException {
-        assertThat(SegmentHeader.decode(sealed(header.encode().putLong(0, 42)))).isNull();
+    void header_with_wrong_magic_number_is_rejected() throws IOException {
+        assertThat(SegmentHeader.decode(withValidChecksum(header.encode().putLong(0, 42))))
+                .isNull();
     }
 
     /** Recomputes the checksum of a modified header. */
-    private static ByteBuffer sealed(ByteBuffer bytes) {
+    private static ByteBuffer withValidChecksum(ByteBuffer bytes) {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.slice(0, CHECKSUM));
         checksum.update(bytes.slice(CHECKSUM + 4, SegmentHeader.BYTES - CHECKSUM - 4));

@@ -27,26 +27,26 @@ class SegmentScannerTest {
     private static final int HEADER_CHECKSUM = 32;
     private static final int HAS_HARD_STATE = 4;
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
 
     private DiskFile file(byte[] bytes) throws IOException {
         disk.put("file", bytes);
         return disk.open("file", false);
     }
 
-    private static void put(byte[] target, int at) {
+    private static void putBatch(byte[] target, int at) {
         ByteBuffer encoded = ByteBuffer.allocate(LENGTH);
         Batch.encode(WRITE, false, 5, 4, SALT, at, encoded);
         encoded.get(target, at, LENGTH);
     }
 
     @Test
-    void a_batch_is_found_at_every_place_around_the_end_of_what_is_read_at_once() throws IOException {
+    void batch_is_found_at_every_offset_near_buffer_boundary() throws IOException {
         for (byte before : new byte[] {0, 7}) {
             for (int at = WINDOW - 2 * Batch.HEADER_BYTES; at < WINDOW + 12; at++) {
                 byte[] bytes = new byte[WINDOW + 200];
                 Arrays.fill(bytes, before);
-                put(bytes, at);
+                putBatch(bytes, at);
                 SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
                 assertThat(scanner.next()).isNull();
                 assertThat(scanner.seekHeader()).as("at %d", at).isTrue();
@@ -61,25 +61,25 @@ class SegmentScannerTest {
     }
 
     @Test
-    void a_batch_at_the_very_end_of_a_file_is_whole_and_one_that_was_cut_is_none() throws IOException {
+    void batch_at_end_of_file_is_read_unless_truncated() throws IOException {
         byte[] bytes = new byte[100 + LENGTH];
-        put(bytes, 100);
+        putBatch(bytes, 100);
         assertThat(new SegmentScanner(file(bytes), SALT, 100).next()).isNotNull();
         for (int cut = 1; cut < LENGTH; cut++) {
             SegmentScanner scanner = new SegmentScanner(file(Arrays.copyOf(bytes, bytes.length - cut)), SALT, 100);
-            assertThat(scanner.header()).as("%d bytes cut", cut).isNull();
+            assertThat(scanner.peekHeader()).as("%d bytes cut", cut).isNull();
             assertThat(scanner.next()).as("%d bytes cut", cut).isNull();
             assertThat(scanner.position()).isEqualTo(100);
         }
     }
 
     @Test
-    void what_only_looks_like_a_batch_is_passed_over() throws IOException {
+    void stray_magic_numbers_and_misplaced_batches_are_skipped() throws IOException {
         byte[] bytes = new byte[1000];
         ByteBuffer.wrap(bytes).putInt(10, Batch.MAGIC).putInt(11 + LENGTH, Batch.MAGIC);
-        put(bytes, 500);
+        putBatch(bytes, 500);
         byte[] elsewhere = new byte[1000];
-        put(elsewhere, 200);
+        putBatch(elsewhere, 200);
         System.arraycopy(elsewhere, 200, bytes, 300, LENGTH); // This batch was encoded for another offset.
         SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
         assertThat(scanner.seekHeader()).isTrue();
@@ -87,37 +87,37 @@ class SegmentScannerTest {
     }
 
     @Test
-    void a_single_byte_that_is_not_zero_is_content() throws IOException {
+    void single_non_zero_byte_is_detected_at_any_offset() throws IOException {
         int size = WINDOW + 21;
         for (int at : new int[] {0, 7, 8, WINDOW - 1, WINDOW, WINDOW + 8, size - 6, size - 1}) {
             byte[] bytes = new byte[size];
             bytes[at] = 1;
             SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 3);
-            assertThat(scanner.hasContentFrom(0)).as("at %d", at).isTrue();
-            assertThat(scanner.hasContentFrom(at)).as("at %d", at).isTrue();
-            assertThat(scanner.hasContentFrom(at + 1)).as("after %d", at).isFalse();
+            assertThat(scanner.hasNonZeroBytesFrom(0)).as("at %d", at).isTrue();
+            assertThat(scanner.hasNonZeroBytesFrom(at)).as("at %d", at).isTrue();
+            assertThat(scanner.hasNonZeroBytesFrom(at + 1)).as("after %d", at).isFalse();
             assertThat(scanner.position()).as("stays").isEqualTo(3);
         }
     }
 
     @Test
-    void a_batch_that_is_larger_than_what_is_read_at_once_is_found() throws IOException {
+    void batch_larger_than_read_buffer_is_found() throws IOException {
         SegmentScanner scanner = new SegmentScanner(file(encode(entries(entry(3, 9, WINDOW)))), SALT, 0);
         assertThat(requireNonNull(scanner.next()).write().entries()).hasSize(1).allMatch(Entry::isIntact);
     }
 
     @Test
-    void what_was_passed_over_long_ago_can_be_looked_at_again() throws IOException {
+    void scanner_can_reread_data_before_its_buffer() throws IOException {
         byte[] bytes = new byte[2 * WINDOW + 100];
         bytes[10] = 1;
         SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
         assertThat(scanner.seekHeader()).isFalse();
-        assertThat(scanner.hasContentFrom(10)).isTrue();
-        assertThat(scanner.hasContentFrom(11)).isFalse();
+        assertThat(scanner.hasNonZeroBytesFrom(10)).isTrue();
+        assertThat(scanner.hasNonZeroBytesFrom(11)).isFalse();
     }
 
     @Test
-    void a_batch_that_is_cut_under_the_readers_eyes_is_none() throws IOException {
+    void batch_truncated_during_scan_is_rejected() throws IOException {
         byte[] bytes = encode(WRITE);
         for (int left = 0; left < LENGTH; left++) {
             SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
@@ -127,20 +127,20 @@ class SegmentScannerTest {
     }
 
     @Test
-    void right_checksums_do_not_make_a_batch_of_what_is_none() throws IOException {
-        assertThat(sealed(batch -> {}).next()).as("unchanged").isNotNull();
-        assertThat(sealed(batch -> batch.putInt(0, 42)).header())
+    void malformed_batch_with_valid_checksums_is_rejected() throws IOException {
+        assertThat(scannerForModifiedBatch(batch -> {}).next()).as("unchanged").isNotNull();
+        assertThat(scannerForModifiedBatch(batch -> batch.putInt(0, 42)).peekHeader())
                 .as("wrong magic number")
                 .isNull();
-        assertThat(sealed(batch -> batch.putInt(BODY_BYTES, -Batch.HEADER_BYTES))
-                        .header())
+        assertThat(scannerForModifiedBatch(batch -> batch.putInt(BODY_BYTES, -Batch.HEADER_BYTES))
+                        .peekHeader())
                 .as("of a negative length")
                 .isNull();
-        assertThat(sealed(batch -> batch.putInt(BODY_BYTES, 0).putInt(FLAGS, HAS_HARD_STATE))
+        assertThat(scannerForModifiedBatch(batch -> batch.putInt(BODY_BYTES, 0).putInt(FLAGS, HAS_HARD_STATE))
                         .next())
                 .as("body too short for its hard state")
                 .isNull();
-        assertThat(sealed(batch -> batch.putInt(BODY_BYTES, LENGTH - Batch.HEADER_BYTES - 1))
+        assertThat(scannerForModifiedBatch(batch -> batch.putInt(BODY_BYTES, LENGTH - Batch.HEADER_BYTES - 1))
                         .next())
                 .as("that ends before its entry does")
                 .isNull();
@@ -153,7 +153,7 @@ class SegmentScannerTest {
     }
 
     /** Returns a scanner for a batch that was modified and then given valid checksums. */
-    private SegmentScanner sealed(Consumer<ByteBuffer> change) throws IOException {
+    private SegmentScanner scannerForModifiedBatch(Consumer<ByteBuffer> change) throws IOException {
         ByteBuffer batch = ByteBuffer.wrap(Arrays.copyOf(encode(WRITE), 1000));
         change.accept(batch);
         batch.putInt(BODY_CHECKSUM, checksum(batch.slice(Batch.HEADER_BYTES, Math.max(0, batch.getInt(BODY_BYTES)))));

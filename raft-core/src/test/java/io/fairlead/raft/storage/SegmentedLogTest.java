@@ -36,7 +36,7 @@ class SegmentedLogTest {
     private NioDisk disk = new NioDisk(Path.of("."));
 
     @BeforeEach
-    void useTheDirectory() {
+    void createDisk() {
         disk = new NioDisk(directory);
     }
 
@@ -54,7 +54,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void what_was_synced_is_found_again_by_the_next_life() throws IOException {
+    void synced_writes_are_recovered_after_restart() throws IOException {
         try (SegmentedLog log = open()) {
             log.append(new Write(null, 0, List.of(entry(1, 1, 10), entry(1, 2, 0)), new HardState(1, 3, 0)));
             log.append(entries(entry(2, 3, 100)));
@@ -72,7 +72,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void a_truncated_suffix_does_not_come_back() throws IOException {
+    void truncated_suffix_does_not_come_back() throws IOException {
         try (SegmentedLog log = open()) {
             log.append(entries(entry(1, 1, 10), entry(1, 2, 10), entry(1, 3, 10)));
             log.append(new Write(null, 2, List.of(entry(2, 2, 20)), null));
@@ -86,7 +86,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void a_log_cut_anywhere_keeps_a_prefix_of_whole_batches_and_says_that_it_was_cut() throws IOException {
+    void file_truncated_at_any_offset_keeps_complete_batches_and_reports_corruption() throws IOException {
         List<Long> ends = new ArrayList<>(List.of((long) SegmentHeader.BYTES));
         try (SegmentedLog log = open()) {
             for (int i = 1; i <= 5; i++) {
@@ -96,7 +96,7 @@ class SegmentedLogTest {
             }
             log.sync();
         }
-        Path file = onlySegment();
+        Path file = firstSegmentFile();
         byte[] whole = Files.readAllBytes(file);
         for (int size = SegmentHeader.BYTES; size <= ends.get(5); size++) {
             clear();
@@ -111,20 +111,20 @@ class SegmentedLogTest {
     }
 
     @Test
-    void a_flipped_bit_in_acknowledged_entries_is_reported_and_not_cut() throws IOException {
+    void bit_flip_in_acknowledged_entries_is_reported_without_truncating_log() throws IOException {
         try (SegmentedLog log = open()) {
             for (int i = 1; i <= 5; i++) {
                 log.append(entries(entry(1, i, 8)));
                 log.sync();
             }
         }
-        Path file = onlySegment();
+        Path file = firstSegmentFile();
         byte[] whole = Files.readAllBytes(file);
         int length = Batch.encodedLength(entries(entry(1, 1, 8)));
         for (int bit = 0; bit < 3 * length * 8; bit++) {
-            byte[] damaged = whole.clone();
-            damaged[SegmentHeader.BYTES + bit / 8] ^= (byte) (1 << (bit % 8));
-            Files.write(file, damaged);
+            byte[] corrupt = whole.clone();
+            corrupt[SegmentHeader.BYTES + bit / 8] ^= (byte) (1 << (bit % 8));
+            Files.write(file, corrupt);
 
             try (SegmentedLog log = open()) {
                 Recovered found = log.recovered();
@@ -136,12 +136,12 @@ class SegmentedLogTest {
                 assertThat(damage.openEnded()).isFalse();
                 assertThatExceptionOfType(IOException.class).isThrownBy(() -> log.append(entries(entry(1, 6, 8))));
             }
-            assertThat(Files.readAllBytes(file)).isEqualTo(damaged);
+            assertThat(Files.readAllBytes(file)).isEqualTo(corrupt);
         }
     }
 
     @Test
-    void a_damaged_log_is_refilled_over_several_lives() throws IOException {
+    void log_repair_continues_across_restarts() throws IOException {
         try (SegmentedLog log = open()) {
             log.append(new Write(null, 0, List.of(entry(1, 1, 8)), new HardState(3, 1, 0)));
             for (int i = 2; i <= 30; i++) {
@@ -151,7 +151,7 @@ class SegmentedLogTest {
             log.append(new Write(null, 0, List.of(), new HardState(4, 2, 0)));
             log.sync();
         }
-        Path file = onlySegment();
+        Path file = firstSegmentFile();
         byte[] bytes = Files.readAllBytes(file);
         bytes[1000] ^= 1;
         Files.write(file, bytes);
@@ -184,17 +184,17 @@ class SegmentedLogTest {
             assertThat(log.read(3, 5, 1 << 20)).hasSize(2);
         }
         try (Stream<Path> files = Files.list(directory.resolve("log"))) {
-            assertThat(files).noneMatch(each -> each.toString().endsWith(DamageNote.KEPT_SUFFIX));
+            assertThat(files).noneMatch(each -> each.toString().endsWith(CorruptionMarker.QUARANTINE_SUFFIX));
         }
     }
 
     @Test
-    void random_operations_agree_with_a_model_over_many_lives() throws IOException {
+    void random_operations_match_model_across_restarts() throws IOException {
         Random random = new Random(42);
         List<Entry> model = new ArrayList<>();
         long compacted = 0;
         long term = 1;
-        for (int life = 0; life < 60; life++) {
+        for (int processRun = 0; processRun < 60; processRun++) {
             try (SegmentedLog log = open()) {
                 assertThat(log.recovered().last().index()).isEqualTo(model.size());
                 assertThat(log.recovered().beforeFirst().index()).isLessThanOrEqualTo(compacted);
@@ -220,7 +220,7 @@ class SegmentedLogTest {
                     }
                 }
                 log.sync();
-                for (int look = 0; look < 20 && model.size() > compacted; look++) {
+                for (int attempt = 0; attempt < 20 && model.size() > compacted; attempt++) {
                     int from = (int) compacted + 1 + random.nextInt((int) (model.size() - compacted));
                     List<Entry> read = log.read(from, model.size() + 1L, random.nextInt(5000));
                     assertThat(read).isNotEmpty();
@@ -240,7 +240,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void the_next_segment_is_wanted_when_half_is_used_and_not_if_an_old_one_will_do() throws IOException {
+    void preallocation_is_requested_at_half_full_unless_segment_was_recycled() throws IOException {
         try (SegmentedLog log = open()) {
             assertThat(log.needsNextSegment()).isFalse();
             log.append(entries(entry(1, 1, 2000)));
@@ -261,30 +261,30 @@ class SegmentedLogTest {
     }
 
     @Test
-    void an_entry_anywhere_in_a_large_segment_is_one_read_away_and_marks_are_few() throws IOException {
+    void sparse_index_finds_any_entry_with_one_disk_read() throws IOException {
         LogSettings large = new LogSettings(32 << 20, 1 << 20, 1, 1, 2, 7);
         try (SegmentedLog log = SegmentedLog.open(disk, "log", large)) {
             log.prepareNextSegment();
             long index = 0;
             for (int batch = 0; batch < 40; batch++) {
-                Entry[] some = new Entry[100];
-                for (int i = 0; i < some.length; i++) {
+                Entry[] batchEntries = new Entry[100];
+                for (int i = 0; i < batchEntries.length; i++) {
                     index++;
-                    some[i] = entry(1, index, (int) (index * 31 % 2000));
+                    batchEntries[i] = entry(1, index, (int) (index * 31 % 2000));
                 }
-                log.append(entries(some));
+                log.append(entries(batchEntries));
             }
             log.sync();
         }
         AtomicInteger reads = new AtomicInteger();
         Segment segment;
         try (SegmentedLog log = SegmentedLog.open(disk, "log", large)) {
-            segment = log.newest();
-            assertThat((long) segment.index().marks() * SegmentIndex.MARK_EVERY_BYTES)
-                    .isBetween(segment.used() / 2, segment.used() + SegmentIndex.MARK_EVERY_BYTES);
-            Segment counting = segment.movedTo(segment.header, new CountingReads(segment.file, reads));
-            assertThat(segment.index().first()).isLessThan(1000);
-            for (long index = segment.index().first(); index <= 4000; index += 7) {
+            segment = log.activeSegment();
+            assertThat((long) segment.index().markCount() * SegmentIndex.MARK_EVERY_BYTES)
+                    .isBetween(segment.usedBytes() / 2, segment.usedBytes() + SegmentIndex.MARK_EVERY_BYTES);
+            Segment counting = segment.withFile(segment.header, new ReadCountingFile(segment.file, reads));
+            assertThat(segment.index().firstIndex()).isLessThan(1000);
+            for (long index = segment.index().firstIndex(); index <= 4000; index += 7) {
                 List<Entry> found = new ArrayList<>();
                 reads.set(0);
                 counting.read(index, index + 20, 10_000, found);
@@ -296,7 +296,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void a_log_that_was_reset_starts_behind_the_snapshot() throws IOException {
+    void log_starts_after_snapshot_following_reset() throws IOException {
         try (SegmentedLog log = open()) {
             log.append(entries(entry(1, 1, 10), entry(1, 2, 10)));
             log.append(new Write(new EntryId(5, 100), 0, List.of(), new HardState(5, 0, 100)));
@@ -311,7 +311,7 @@ class SegmentedLogTest {
         }
     }
 
-    private Path onlySegment() throws IOException {
+    private Path firstSegmentFile() throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve("log"))) {
             return files.filter(file -> file.toString().endsWith(Segment.SUFFIX))
                     .sorted()
@@ -329,7 +329,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void a_second_process_is_kept_out() throws Exception {
+    void locked_directory_cannot_be_locked_again() throws Exception {
         disk.createDirectories("");
         try (AutoCloseable lock = disk.lock("LOCK")) {
             assertThat(lock).isNotNull();
@@ -340,7 +340,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void a_directory_of_another_cluster_is_refused() throws IOException {
+    void directory_of_another_cluster_is_refused() throws IOException {
         MemberFile first = MemberFile.openOrCreate(disk, 1, 2, () -> 77);
         assertThat(first.fresh()).isTrue();
         assertThat(MemberFile.openOrCreate(disk, 1, 2, () -> 78).incarnation()).isEqualTo(77);

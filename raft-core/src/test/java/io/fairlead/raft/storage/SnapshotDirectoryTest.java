@@ -24,11 +24,11 @@ class SnapshotDirectoryTest {
     private static final String DATA = "snapshots/0000000000000001.data";
     private static final String META = "snapshots/0000000000000001.meta";
     private static final String TAKING = "snapshots/0000000000000001.taking";
-    private static final byte[] STATE = random(700_000);
+    private static final byte[] STATE = randomBytes(700_000);
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final PowerLossDisk disk = new PowerLossDisk();
 
-    private static byte[] random(int length) {
+    private static byte[] randomBytes(int length) {
         byte[] bytes = new byte[length];
         new Random(length).nextBytes(bytes);
         return bytes;
@@ -43,7 +43,7 @@ class SnapshotDirectoryTest {
         return new SnapshotMeta(id, new EntryId(3, index), configuration, 5, 0, 0);
     }
 
-    private static SnapshotMeta take(SnapshotDirectory snapshots, long id, long index, byte[] state)
+    private static SnapshotMeta takeSnapshot(SnapshotDirectory snapshots, long id, long index, byte[] state)
             throws IOException {
         try (Draft taken = snapshots.create(draft(id, index))) {
             taken.stream().write(state);
@@ -52,10 +52,10 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    void a_published_snapshot_outlives_a_loss_of_power() throws IOException {
-        SnapshotMeta taken = take(open(), 1, 12, STATE);
+    void published_snapshot_survives_power_loss() throws IOException {
+        SnapshotMeta taken = takeSnapshot(open(), 1, 12, STATE);
 
-        disk.losePower();
+        disk.simulatePowerLoss();
 
         SnapshotDirectory snapshots = open();
         assertThat(snapshots.latest()).contains(taken);
@@ -68,11 +68,11 @@ class SnapshotDirectoryTest {
         try (InputStream stream = snapshots.open(taken)) {
             assertThat(stream.readAllBytes()).isEqualTo(STATE);
         }
-        assertThat(disk.open()).isEmpty();
+        assertThat(disk.openFiles()).isEmpty();
     }
 
     @Test
-    void a_snapshot_does_not_exist_before_its_bytes_and_its_description_are_durable() throws IOException {
+    void snapshot_is_not_visible_until_data_and_metadata_are_durable() throws IOException {
         for (String step : List.of(
                 "sync " + TAKING,
                 "rename " + TAKING,
@@ -83,29 +83,29 @@ class SnapshotDirectoryTest {
             disk.failOnce(step);
             assertThatIOException()
                     .as(step)
-                    .isThrownBy(() -> take(snapshots, 1, 12, STATE))
+                    .isThrownBy(() -> takeSnapshot(snapshots, 1, 12, STATE))
                     .withMessage("Input/output error");
             assertThat(snapshots.latest()).as(step).isEmpty();
-            assertThat(disk.open()).as(step).isEmpty();
-            disk.losePower();
+            assertThat(disk.openFiles()).as(step).isEmpty();
+            disk.simulatePowerLoss();
             assertThat(open().latest()).as(step).isEmpty();
         }
     }
 
     @Test
-    void a_name_that_an_earlier_life_could_not_make_durable_is_made_so_before_it_counts() throws IOException {
+    void open_makes_unsynced_snapshot_rename_durable() throws IOException {
         SnapshotDirectory snapshots = open();
         disk.failOnce("sync directory snapshots");
-        assertThatIOException().isThrownBy(() -> take(snapshots, 1, 12, STATE));
+        assertThatIOException().isThrownBy(() -> takeSnapshot(snapshots, 1, 12, STATE));
         assertThat(open().latest()).isPresent();
 
-        disk.losePower();
+        disk.simulatePowerLoss();
 
         assertThat(open().latest()).isPresent();
     }
 
     @Test
-    void a_snapshot_that_is_not_published_leaves_nothing() throws IOException {
+    void unpublished_snapshot_leaves_no_files() throws IOException {
         SnapshotDirectory snapshots = open();
         try (Draft taken = snapshots.create(draft(1, 12))) {
             taken.stream().write(STATE);
@@ -113,36 +113,36 @@ class SnapshotDirectoryTest {
             assertThat(disk.list("snapshots")).hasSize(1);
         }
         assertThat(disk.list("snapshots")).isEmpty();
-        assertThat(disk.open()).isEmpty();
+        assertThat(disk.openFiles()).isEmpty();
         assertThat(snapshots.latest()).isEmpty();
     }
 
     @Test
-    void what_a_killed_process_was_taking_is_deleted_and_never_written_over() throws IOException {
-        disk.put(TAKING, random(2_000_000));
+    void temporary_snapshot_of_crashed_process_is_deleted() throws IOException {
+        disk.put(TAKING, randomBytes(2_000_000));
         open();
         assertThat(disk.exists(TAKING)).isFalse();
 
         SnapshotDirectory snapshots = open();
-        disk.put(TAKING, random(2_000_000));
-        take(snapshots, 1, 12, STATE);
+        disk.put(TAKING, randomBytes(2_000_000));
+        takeSnapshot(snapshots, 1, 12, STATE);
         assertThat(disk.bytes(DATA)).isEqualTo(STATE);
     }
 
     @Test
-    void a_large_snapshot_is_synced_every_four_mebibytes() throws IOException {
+    void large_snapshot_is_synced_every_four_mebibytes() throws IOException {
         try (Draft taken = open().create(draft(1, 12))) {
-            disk.operations();
+            disk.drainOperations();
             for (int i = 0; i < 8; i++) {
                 taken.stream().write(new byte[1 << 20]);
             }
-            assertThat(disk.operations().stream().filter(operation -> operation.startsWith("sync")))
+            assertThat(disk.drainOperations().stream().filter(operation -> operation.startsWith("sync")))
                     .hasSize(2);
         }
     }
 
     @Test
-    void a_stream_takes_and_gives_single_bytes() throws IOException {
+    void snapshot_streams_write_and_read_single_bytes() throws IOException {
         SnapshotDirectory snapshots = open();
         SnapshotMeta taken;
         try (Draft draft = snapshots.create(draft(1, 12))) {
@@ -161,23 +161,23 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    void the_newest_state_counts_and_not_the_newest_file() throws IOException {
+    void latest_snapshot_is_chosen_by_log_index() throws IOException {
         SnapshotDirectory snapshots = open();
-        SnapshotMeta later = take(snapshots, 2, 20, STATE);
-        take(snapshots, 1, 10, STATE);
-        take(snapshots, 4, 10, STATE);
+        SnapshotMeta later = takeSnapshot(snapshots, 2, 20, STATE);
+        takeSnapshot(snapshots, 1, 10, STATE);
+        takeSnapshot(snapshots, 4, 10, STATE);
         assertThat(snapshots.latest()).contains(later);
         assertThat(open().latest()).contains(later);
 
-        SnapshotMeta again = take(snapshots, 3, 20, new byte[1]);
+        SnapshotMeta again = takeSnapshot(snapshots, 3, 20, new byte[1]);
         assertThat(snapshots.latest()).as("of the same entry, the last one").contains(again);
     }
 
     @Test
-    void a_damaged_snapshot_does_not_hide_an_older_one() throws IOException {
+    void corrupt_snapshot_falls_back_to_older_snapshot() throws IOException {
         SnapshotDirectory snapshots = open();
-        SnapshotMeta older = take(snapshots, 2, 10, STATE);
-        SnapshotMeta newer = take(snapshots, 1, 20, STATE);
+        SnapshotMeta older = takeSnapshot(snapshots, 2, 10, STATE);
+        SnapshotMeta newer = takeSnapshot(snapshots, 1, 20, STATE);
         byte[] data = disk.bytes(DATA);
         byte[] meta = disk.bytes(META);
 
@@ -199,13 +199,13 @@ class SnapshotDirectoryTest {
         }
         disk.put(META, meta);
         assertThat(open().latest()).contains(newer);
-        assertThat(disk.open()).isEmpty();
+        assertThat(disk.openFiles()).isEmpty();
     }
 
     @Test
-    void whoever_reads_a_damaged_stream_is_told() throws IOException {
+    void reading_corrupt_snapshot_stream_throws() throws IOException {
         SnapshotDirectory snapshots = open();
-        SnapshotMeta taken = take(snapshots, 1, 12, STATE);
+        SnapshotMeta taken = takeSnapshot(snapshots, 1, 12, STATE);
         disk.flipBit(DATA, 300_000);
         try (InputStream stream = snapshots.open(taken)) {
             assertThatIOException().isThrownBy(stream::readAllBytes).withMessageContaining(DATA + " is corrupt");
@@ -216,37 +216,37 @@ class SnapshotDirectoryTest {
                     .isThrownBy(stream::readAllBytes)
                     .withMessageContaining("ends at 1000 of 700000 bytes");
         }
-        assertThat(disk.open()).isEmpty();
+        assertThat(disk.openFiles()).isEmpty();
     }
 
     @Test
-    void a_piece_is_read_as_far_as_the_snapshot_goes() throws IOException {
+    void chunk_read_stops_at_end_of_snapshot() throws IOException {
         SnapshotDirectory snapshots = open();
-        take(snapshots, 1, 12, STATE);
-        disk.readsAtMost(7);
+        takeSnapshot(snapshots, 1, 12, STATE);
+        disk.limitReadSize(7);
 
-        ByteBuffer piece = ByteBuffer.allocate(100);
-        assertThat(snapshots.read(1, 50, piece)).isTrue();
-        assertThat(piece.array()).isEqualTo(Arrays.copyOfRange(STATE, 50, 150));
+        ByteBuffer chunk = ByteBuffer.allocate(100);
+        assertThat(snapshots.read(1, 50, chunk)).isTrue();
+        assertThat(chunk.array()).isEqualTo(Arrays.copyOfRange(STATE, 50, 150));
 
         ByteBuffer end = ByteBuffer.allocate(100);
         assertThat(snapshots.read(1, STATE.length - 30, end)).isTrue();
         assertThat(end.position()).isEqualTo(30);
 
         assertThat(snapshots.read(2, 0, ByteBuffer.allocate(100))).isFalse();
-        assertThat(disk.open()).isEmpty();
+        assertThat(disk.openFiles()).isEmpty();
     }
 
     @Test
-    void obsolete_are_others_that_are_whole() throws IOException {
+    void cleanup_deletes_older_snapshots_and_keeps_those_in_progress() throws IOException {
         SnapshotDirectory snapshots = open();
-        take(snapshots, 2, 10, STATE);
-        SnapshotMeta kept = take(snapshots, 1, 20, STATE);
+        takeSnapshot(snapshots, 2, 10, STATE);
+        SnapshotMeta kept = takeSnapshot(snapshots, 1, 20, STATE);
         disk.put("snapshots/0000000000000003.part", new byte[10]);
         disk.put("snapshots/0000000000000004.taking", new byte[10]);
 
         snapshots.deleteObsolete(kept);
-        disk.losePower();
+        disk.simulatePowerLoss();
         assertThat(disk.list("snapshots"))
                 .containsExactly(
                         "0000000000000001.data",
@@ -260,31 +260,31 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    void a_description_under_another_name_makes_no_snapshot() throws IOException {
-        take(open(), 1, 12, new byte[10]);
+    void metadata_file_with_wrong_suffix_is_ignored() throws IOException {
+        takeSnapshot(open(), 1, 12, new byte[10]);
         disk.rename(META, META + ".old");
         assertThat(open().latest()).isEmpty();
     }
 
     @Test
-    void the_operator_is_told_of_a_snapshot_that_is_passed_over_and_of_no_other() throws IOException {
-        take(open(), 1, 12, new byte[10]);
-        assertThat(Warnings.during(this::open)).doesNotContain(DATA);
+    void warning_is_logged_only_for_corrupt_snapshot() throws IOException {
+        takeSnapshot(open(), 1, 12, new byte[10]);
+        assertThat(LogCapture.captureOutput(this::open)).doesNotContain(DATA);
         disk.flipBit(DATA, 5);
-        assertThat(Warnings.during(this::open)).contains(DATA);
+        assertThat(LogCapture.captureOutput(this::open)).contains(DATA);
     }
 
     @Test
-    void a_read_that_brings_nothing_is_not_the_end_of_a_snapshot() throws IOException {
+    void zero_length_disk_read_is_not_treated_as_end_of_snapshot() throws IOException {
         SnapshotDirectory snapshots = open();
-        take(snapshots, 1, 12, new byte[] {1, 2, 3});
+        takeSnapshot(snapshots, 1, 12, new byte[] {1, 2, 3});
 
-        disk.readsNothingOnce();
-        ByteBuffer piece = ByteBuffer.allocate(3);
-        assertThat(snapshots.read(1, 0, piece)).isTrue();
-        assertThat(piece.array()).containsExactly(1, 2, 3);
+        disk.makeNextReadEmpty();
+        ByteBuffer chunk = ByteBuffer.allocate(3);
+        assertThat(snapshots.read(1, 0, chunk)).isTrue();
+        assertThat(chunk.array()).containsExactly(1, 2, 3);
 
-        disk.readsNothingOnce();
+        disk.makeNextReadEmpty();
         try (InputStream stream = snapshots.open(snapshots.latest().orElseThrow())) {
             assertThat(stream.readAllBytes()).containsExactly(1, 2, 3);
         }

@@ -18,32 +18,32 @@ class SnapshotMetaFormatTest {
             1, new EntryId(2, 3), Configuration.ofVoters(List.of(Member.of(4, "a"), Member.of(5, "b"))), 6, 7, 8);
 
     @Test
-    void it_is_read_as_it_was_written() {
+    void metadata_round_trips() {
         assertThat(SnapshotMetaFormat.decode(SnapshotMetaFormat.encode(meta))).isEqualTo(meta);
     }
 
     @Test
-    void with_a_wrong_bit_or_cut_off_it_is_damaged() {
+    void corrupt_or_truncated_metadata_is_rejected() {
         int length = SnapshotMetaFormat.encode(meta).limit();
         for (int bit = 0; bit < length * 8; bit++) {
             ByteBuffer bytes = SnapshotMetaFormat.encode(meta);
             bytes.put(bit / 8, (byte) (bytes.get(bit / 8) ^ 1 << bit % 8));
-            assertThatDamaged(bytes);
+            assertCorrupt(bytes);
         }
         for (int shorter = 0; shorter < length; shorter++) {
-            assertThatDamaged(SnapshotMetaFormat.encode(meta).limit(shorter));
+            assertCorrupt(SnapshotMetaFormat.encode(meta).limit(shorter));
         }
     }
 
     @Test
-    void a_whole_file_of_another_kind_is_none() {
+    void metadata_with_wrong_magic_number_is_rejected() {
         ByteBuffer bytes = SnapshotMetaFormat.encode(meta).putLong(0, 42);
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.slice(0, bytes.limit() - 4));
-        assertThatDamaged(bytes.putInt(bytes.limit() - 4, (int) checksum.getValue()));
+        assertCorrupt(bytes.putInt(bytes.limit() - 4, (int) checksum.getValue()));
     }
 
-    private static void assertThatDamaged(ByteBuffer bytes) {
+    private static void assertCorrupt(ByteBuffer bytes) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SnapshotMetaFormat.decode(bytes))
                 .withMessage("the snapshot metadata file is corrupt or is not a metadata file");

@@ -21,7 +21,7 @@ final class Writes {
         return new Write(null, 0, List.of(entries), null);
     }
 
-    static Write state(long term, long votedFor, long commitIndex) {
+    static Write hardStateWrite(long term, long votedFor, long commitIndex) {
         return new Write(null, 0, List.of(), new HardState(term, votedFor, commitIndex));
     }
 

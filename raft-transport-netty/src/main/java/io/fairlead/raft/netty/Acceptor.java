@@ -45,18 +45,18 @@ final class Acceptor {
      * The limit on connections that have not completed the handshake. Without it, any client could use up the file
      * descriptors that the Raft log needs.
      */
-    static final int MAX_UNIDENTIFIED = 128;
+    static final int MAX_PENDING_HANDSHAKES = 128;
 
-    private final Shared shared;
+    private final TransportContext context;
     private final Listener listener;
     private final Map<Key, Channel> connections = new ConcurrentHashMap<>();
     /** The connections whose handshake has not succeeded, the oldest first. Guarded by itself. */
-    private final Set<Channel> unidentified = new LinkedHashSet<>();
+    private final Set<Channel> pendingHandshakes = new LinkedHashSet<>();
 
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
 
-    Acceptor(Shared shared, Listener listener) {
-        this.shared = shared;
+    Acceptor(TransportContext context, Listener listener) {
+        this.context = context;
         this.listener = listener;
     }
 
@@ -68,7 +68,7 @@ final class Acceptor {
      */
     List<Address> listen(EventLoopGroup loops) {
         try {
-            return Address.parseAll(shared.config().listenAddress()).stream()
+            return Address.parseAll(context.config().listenAddress()).stream()
                     .map(address -> listen(loops, address))
                     .toList();
         } catch (RuntimeException e) {
@@ -78,37 +78,39 @@ final class Acceptor {
     }
 
     private Address listen(EventLoopGroup loops, Address address) {
-        NettyTransportConfig config = shared.config();
+        NettyTransportConfig config = context.config();
         Acceptor self = this;
         ServerBootstrap bootstrap = new ServerBootstrap().group(loops);
-        shared.io().configure(bootstrap, address, config.deadPeerTimeout().toMillis());
+        context.io().configure(bootstrap, address, config.deadPeerTimeout().toMillis());
         bootstrap
-                .childOption(Io.READ_SIZES, new AdaptiveRecvByteBufAllocator(1 << 10, 16 << 10, MAX_READ_BYTES))
+                .childOption(
+                        IoBackend.RECEIVE_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(1 << 10, 16 << 10, MAX_READ_BYTES))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        limitUnidentified(channel);
-                        config.tls().ifPresent(tls -> channel.pipeline().addLast(tls.accepting(channel)));
-                        channel.pipeline().addLast(new Inbound.Handler(shared, self));
+                        limitPendingHandshakes(channel);
+                        config.tls().ifPresent(tls -> channel.pipeline().addLast(tls.newServerHandler(channel)));
+                        channel.pipeline().addLast(new InboundConnection.Handler(context, self));
                     }
                 });
         ChannelFuture bound = bootstrap
                 .bind(
                         address.isUnixSocket()
-                                ? shared.io().unixSocket(address.host())
+                                ? context.io().unixSocket(address.host())
                                 : new InetSocketAddress(address.host(), address.port()))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             Throwable cause = bound.cause();
             throw new UncheckedIOException(
-                    "cannot listen for peers on " + address + ": " + inWords(cause),
+                    "cannot listen for peers on " + address + ": " + describeBindFailure(cause),
                     cause instanceof IOException io ? io : new IOException(cause));
         }
         servers.add(bound.channel());
         return bound.channel().localAddress() instanceof InetSocketAddress local ? Address.of(local) : address;
     }
 
-    private static String inWords(Throwable cause) {
+    private static String describeBindFailure(Throwable cause) {
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof UnresolvedAddressException) {
             return "unknown host; specify an address of this machine";
@@ -120,17 +122,17 @@ final class Acceptor {
     }
 
     /** Validates a peer's handshake, and returns the response that accepts or rejects the connection. */
-    HelloReply judge(Hello hello) {
-        NettyTransportConfig config = shared.config();
+    HelloReply validateHandshake(Hello hello) {
+        NettyTransportConfig config = context.config();
         if (hello.minVersion() > Wire.MAX_VERSION || hello.maxVersion() < Wire.MIN_VERSION) {
-            return refusal(
+            return rejectionResponse(
                     HandshakeRefusal.VERSION,
                     "member " + hello.memberId() + " supports protocol versions " + hello.minVersion() + " to "
                             + hello.maxVersion() + ", member " + config.memberId() + " supports " + Wire.MIN_VERSION
                             + " to " + Wire.MAX_VERSION);
         }
         if (hello.clusterId() != config.clusterId()) {
-            return refusal(
+            return rejectionResponse(
                     HandshakeRefusal.WRONG_CLUSTER,
                     "member " + hello.memberId() + " belongs to cluster " + Long.toHexString(hello.clusterId())
                             + ", member " + config.memberId() + " to " + Long.toHexString(config.clusterId())
@@ -141,33 +143,33 @@ final class Acceptor {
                             + " empty one");
         }
         if (hello.receiverId() != config.memberId()) {
-            return refusal(
+            return rejectionResponse(
                     HandshakeRefusal.WRONG_MEMBER,
                     "member " + hello.memberId() + " tried to connect to member " + hello.receiverId() + " but reached"
                             + " member "
                             + config.memberId());
         }
         if (hello.memberId() == 0 || hello.memberId() == config.memberId() || !Lane.exists(hello.lane())) {
-            return refusal(
+            return rejectionResponse(
                     HandshakeRefusal.BAD_SENDER,
                     "invalid sender ID or lane: member " + hello.memberId() + " connected to member "
                             + config.memberId()
                             + " on lane " + hello.lane());
         }
-        Optional<String> objection = config.peerCheck().refuse(hello.memberId(), hello.incarnation());
-        if (objection.isPresent()) {
-            return refusal(HandshakeRefusal.NOT_ADMITTED, objection.get());
+        Optional<String> rejectionReason = config.peerCheck().refuse(hello.memberId(), hello.incarnation());
+        if (rejectionReason.isPresent()) {
+            return rejectionResponse(HandshakeRefusal.NOT_ADMITTED, rejectionReason.get());
         }
         int version = Math.min(hello.maxVersion(), Wire.MAX_VERSION);
-        return reply(HandshakeRefusal.NONE, "", version);
+        return buildResponse(HandshakeRefusal.NONE, "", version);
     }
 
-    private HelloReply refusal(HandshakeRefusal code, String reason) {
-        return reply(code, reason, 0);
+    private HelloReply rejectionResponse(HandshakeRefusal code, String reason) {
+        return buildResponse(code, reason, 0);
     }
 
-    private HelloReply reply(HandshakeRefusal code, String reason, int version) {
-        NettyTransportConfig config = shared.config();
+    private HelloReply buildResponse(HandshakeRefusal code, String reason, int version) {
+        NettyTransportConfig config = context.config();
         return new HelloReply(
                 code,
                 reason,
@@ -179,9 +181,9 @@ final class Acceptor {
                 config.maxFrameBytes());
     }
 
-    void onRefused(Hello hello, SocketAddress remote, HelloReply reply) {
-        shared.counters().handshakesRefusedHere.increment();
-        if (shared.episodes().begins(episode(hello.memberId()), System.nanoTime())) {
+    void onHandshakeRejected(Hello hello, SocketAddress remote, HelloReply reply) {
+        context.counters().handshakesRefusedHere.increment();
+        if (context.logSuppressor().recordOccurrence(logKey(hello.memberId()), System.nanoTime())) {
             LOG.warn(
                     "rejected a connection from a peer: peer={} remote={} code={} reason={}",
                     hello.memberId(),
@@ -195,32 +197,32 @@ final class Acceptor {
      * Tracks a new connection. If too many have not completed the handshake, closes the oldest, so that a member can
      * always connect.
      */
-    private void limitUnidentified(Channel channel) {
+    private void limitPendingHandshakes(Channel channel) {
         Channel oldest = null;
-        synchronized (unidentified) {
-            unidentified.add(channel);
-            if (unidentified.size() > MAX_UNIDENTIFIED) {
-                oldest = unidentified.iterator().next();
-                unidentified.remove(oldest);
+        synchronized (pendingHandshakes) {
+            pendingHandshakes.add(channel);
+            if (pendingHandshakes.size() > MAX_PENDING_HANDSHAKES) {
+                oldest = pendingHandshakes.iterator().next();
+                pendingHandshakes.remove(oldest);
             }
         }
-        channel.closeFuture().addListener(closed -> removeUnidentified(channel));
+        channel.closeFuture().addListener(closed -> removePendingHandshake(channel));
         if (oldest != null) {
             oldest.close();
         }
     }
 
-    private void removeUnidentified(Channel channel) {
-        synchronized (unidentified) {
-            unidentified.remove(channel);
+    private void removePendingHandshake(Channel channel) {
+        synchronized (pendingHandshakes) {
+            pendingHandshakes.remove(channel);
         }
     }
 
     /** Registers an accepted connection, and closes the peer's previous connection for the same lane. */
-    void onAdmitted(Hello hello, Channel channel) {
-        removeUnidentified(channel);
-        shared.counters().accepted.increment();
-        shared.episodes().end(episode(hello.memberId()));
+    void onHandshakeAccepted(Hello hello, Channel channel) {
+        removePendingHandshake(channel);
+        context.counters().accepted.increment();
+        context.logSuppressor().reset(logKey(hello.memberId()));
         Channel older = connections.put(new Key(hello.memberId(), Lane.of(hello.lane())), channel);
         if (older != null) {
             older.close();
@@ -246,7 +248,7 @@ final class Acceptor {
         connections.values().forEach(Channel::close);
     }
 
-    private static String episode(long memberId) {
+    private static String logKey(long memberId) {
         return "refused here " + memberId;
     }
 }

@@ -17,7 +17,7 @@ final class Backoff {
     /**
      * Returns a random delay between 50% and 100% of the current backoff, and doubles the backoff up to its maximum.
      */
-    long next() {
+    long nextDelayNanos() {
         long step = nextNanos;
         nextNanos = Math.min(maxNanos, step * 2);
         return step / 2 + ThreadLocalRandom.current().nextLong(step - step / 2 + 1);

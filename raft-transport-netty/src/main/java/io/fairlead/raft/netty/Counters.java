@@ -31,11 +31,11 @@ final class Counters {
         }
     }
 
-    void dropped(DropCause cause) {
-        dropped(cause, 1);
+    void recordDrop(DropCause cause) {
+        recordDrop(cause, 1);
     }
 
-    void dropped(DropCause cause, int messages) {
+    void recordDrop(DropCause cause, int messages) {
         LongAdder counter = drops.get(cause);
         if (counter != null) {
             counter.add(messages);

@@ -33,46 +33,46 @@ final class Link {
         /** No connection is needed at the moment. */
         IDLE,
         /** The connection is being established, and messages are queued. */
-        DIALLING,
+        CONNECTING,
         /** The handshake has succeeded, and messages are sent. */
         READY,
         /** The connection failed and will be retried after a backoff. Messages are dropped meanwhile. */
-        PAUSED,
+        BACKING_OFF,
         /** The link is permanently closed. */
         CLOSED
     }
 
-    private final Shared shared;
+    private final TransportContext context;
     private final Peer peer;
     private final Lane lane;
     private final EventLoop loop;
     private final SendQueue sendQueue;
-    private final long maxWaitingBytes;
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final long maxQueuedBytes;
+    private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean overflowing = new AtomicBoolean();
 
-    private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>();
+    private final ArrayDeque<OutboundMessage> queued = new ArrayDeque<>();
     private final MessageEncoder encoder = new MessageEncoder();
     private final Backoff backoff;
     private State state = State.IDLE;
-    private @Nullable Dialler dialler;
+    private @Nullable OutboundConnection dialler;
     private @Nullable Channel channel;
     private @Nullable ScheduledFuture<?> timer;
-    private boolean touched;
+    private boolean writeScheduled;
     private int maxFrameBytes;
     private int attempts;
-    private long dialledNanos;
+    private long dialStartNanos;
     private long lastUseNanos;
     private boolean watchingStall;
 
-    Link(Shared shared, Peer peer, Lane lane, EventLoop loop, SendQueue sendQueue) {
-        NettyTransportConfig config = shared.config();
-        this.shared = shared;
+    Link(TransportContext context, Peer peer, Lane lane, EventLoop loop, SendQueue sendQueue) {
+        NettyTransportConfig config = context.config();
+        this.context = context;
         this.peer = peer;
         this.lane = lane;
         this.loop = loop;
         this.sendQueue = sendQueue;
-        this.maxWaitingBytes = lane == Lane.URGENT ? config.urgentBufferBytes() : config.bulkBufferBytes();
+        this.maxQueuedBytes = lane == Lane.URGENT ? config.urgentBufferBytes() : config.bulkBufferBytes();
         this.backoff =
                 new Backoff(config.minBackoff().toNanos(), config.maxBackoff().toNanos());
     }
@@ -86,8 +86,8 @@ final class Link {
     }
 
     /** Queues a message, or drops it if the send buffer is full. Any thread may call this method. */
-    void send(Outgoing outgoing) {
-        if (reserve(outgoing.size)) {
+    void send(OutboundMessage outgoing) {
+        if (reserveCapacity(outgoing.size)) {
             sendQueue.push(outgoing);
             return;
         }
@@ -101,18 +101,18 @@ final class Link {
      * Reserves {@code size} bytes of the send buffer. A message larger than the whole buffer is accepted if the buffer
      * is empty.
      */
-    private boolean reserve(int size) {
-        long after = waitingBytes.addAndGet(size);
-        if (after <= maxWaitingBytes || after == size) {
+    private boolean reserveCapacity(int size) {
+        long after = queuedBytes.addAndGet(size);
+        if (after <= maxQueuedBytes || after == size) {
             return true;
         }
-        waitingBytes.addAndGet(-size);
+        queuedBytes.addAndGet(-size);
         return false;
     }
 
-    private void release(long size) {
-        long left = waitingBytes.addAndGet(-size);
-        if (left < maxWaitingBytes / 2 && overflowing.getPlain()) {
+    private void releaseCapacity(long size) {
+        long left = queuedBytes.addAndGet(-size);
+        if (left < maxQueuedBytes / 2 && overflowing.getPlain()) {
             overflowing.set(false);
         }
     }
@@ -121,37 +121,37 @@ final class Link {
      * Accepts a message from the send queue. Returns true for the first message since the last {@link #write}; the
      * caller must then call that method.
      */
-    boolean offer(Outgoing outgoing) {
+    boolean offer(OutboundMessage outgoing) {
         assert loop.inEventLoop();
-        if (state == State.PAUSED || state == State.CLOSED) {
-            release(outgoing.size);
+        if (state == State.BACKING_OFF || state == State.CLOSED) {
+            releaseCapacity(outgoing.size);
             drop(outgoing, state == State.CLOSED ? DropCause.CLOSED : DropCause.NOT_CONNECTED);
             return false;
         }
-        waiting.add(outgoing);
-        boolean first = !touched;
-        touched = true;
+        queued.add(outgoing);
+        boolean first = !writeScheduled;
+        writeScheduled = true;
         return first;
     }
 
     /** Encodes and writes queued messages while the socket is writable, then flushes once. */
     void write() {
         assert loop.inEventLoop();
-        touched = false;
-        if (state == State.IDLE && !waiting.isEmpty()) {
+        writeScheduled = false;
+        if (state == State.IDLE && !queued.isEmpty()) {
             dial();
         }
         Channel to = channel;
-        if (state != State.READY || to == null || waiting.isEmpty()) {
+        if (state != State.READY || to == null || queued.isEmpty()) {
             return;
         }
         boolean written = false;
-        while (!waiting.isEmpty() && to.isWritable()) {
+        while (!queued.isEmpty() && to.isWritable()) {
             ByteBuf batch = nextBatch(to);
             if (batch.isReadable()) {
-                shared.counters().bytesSent.add(batch.readableBytes());
+                context.counters().bytesSent.add(batch.readableBytes());
                 peer.counters().bytesSent.add(batch.readableBytes());
-                writeInPieces(to, batch);
+                writeInChunks(to, batch);
                 written = true;
             } else {
                 batch.release();
@@ -159,11 +159,11 @@ final class Link {
         }
         if (written) {
             lastUseNanos = System.nanoTime();
-            shared.counters().flushes.increment();
+            context.counters().flushes.increment();
             to.flush();
         }
         if (!to.isWritable()) {
-            watchStall(to);
+            scheduleStallCheck(to);
         }
     }
 
@@ -171,7 +171,7 @@ final class Link {
      * Splits a large buffer into several writes. Netty counts a buffer as pending until its last byte is sent, so a
      * large one on a slow network would look like a stall.
      */
-    private static void writeInPieces(Channel to, ByteBuf batch) {
+    private static void writeInChunks(Channel to, ByteBuf batch) {
         while (batch.readableBytes() > BATCH_BYTES) {
             to.write(batch.readRetainedSlice(BATCH_BYTES), to.voidPromise());
         }
@@ -179,29 +179,29 @@ final class Link {
     }
 
     private ByteBuf nextBatch(Channel to) {
-        long room = 0;
-        for (Outgoing outgoing : waiting) {
-            room += outgoing.size;
-            if (room >= BATCH_BYTES) {
+        long capacity = 0;
+        for (OutboundMessage outgoing : queued) {
+            capacity += outgoing.size;
+            if (capacity >= BATCH_BYTES) {
                 break;
             }
         }
-        ByteBuf batch = to.alloc().ioBuffer((int) Math.min(room, Integer.MAX_VALUE - 8));
+        ByteBuf batch = to.alloc().ioBuffer((int) Math.min(capacity, Integer.MAX_VALUE - 8));
         long released = 0;
         int frames = 0;
-        Outgoing next = waiting.peek();
+        OutboundMessage next = queued.peek();
         while (next != null && (batch.readableBytes() == 0 || batch.readableBytes() + next.size <= BATCH_BYTES)) {
-            waiting.remove();
+            queued.remove();
             released += next.size;
             if (encoder.encode(next.groupId, next.message, maxFrameBytes, batch)) {
                 frames++;
             } else {
                 drop(next, DropCause.TOO_LARGE);
             }
-            next = waiting.peek();
+            next = queued.peek();
         }
-        release(released);
-        shared.counters().framesSent.add(frames);
+        releaseCapacity(released);
+        context.counters().framesSent.add(frames);
         return batch;
     }
 
@@ -213,16 +213,16 @@ final class Link {
     }
 
     private void dial() {
-        state = State.DIALLING;
-        dialledNanos = System.nanoTime();
+        state = State.CONNECTING;
+        dialStartNanos = System.nanoTime();
         timer = null;
-        dialler = new Dialler(shared, this, loop);
+        dialler = new OutboundConnection(context, this, loop);
         dialler.dial(attempts++);
     }
 
     /** Starts sending after the peer has accepted the handshake. */
-    void onAccepted(Dialler of, Channel accepted, HelloReply reply) {
-        if (dialler != of) {
+    void onHandshakeAccepted(OutboundConnection source, Channel accepted, HelloReply reply) {
+        if (dialler != source) {
             return;
         }
         state = State.READY;
@@ -230,7 +230,7 @@ final class Link {
         maxFrameBytes = (int) Math.min(reply.maxFrameBytes(), Integer.MAX_VALUE - 1024);
         backoff.reset();
         attempts = 0;
-        shared.counters().connects.increment();
+        context.counters().connects.increment();
         peer.onReady(lane);
         if (lane.isOnDemand()) {
             lastUseNanos = System.nanoTime();
@@ -243,29 +243,29 @@ final class Link {
      * Switches to the maximum backoff after a rejected handshake, because the peer will probably reject the next one
      * too.
      */
-    void onRefused(Dialler of) {
-        if (dialler == of) {
+    void onHandshakeRejected(OutboundConnection source) {
+        if (dialler == source) {
             backoff.jumpToMax();
         }
     }
 
     /** Handles a failed attempt or a lost connection: drops the queued messages and schedules a retry. */
-    void onEnded(Dialler of, String cause) {
-        if (dialler != of) {
+    void onConnectionEnded(OutboundConnection source, String cause) {
+        if (dialler != source) {
             return;
         }
         boolean wasReady = state == State.READY;
-        (wasReady ? shared.counters().connectionsLost : shared.counters().connectFailures).increment();
+        (wasReady ? context.counters().connectionsLost : context.counters().connectFailures).increment();
         dialler = null;
         channel = null;
-        state = State.PAUSED;
-        dropWaiting(DropCause.CONNECTION_LOST);
-        timer = loop.schedule(this::retry, backoff.next(), TimeUnit.NANOSECONDS);
+        state = State.BACKING_OFF;
+        dropQueuedMessages(DropCause.CONNECTION_LOST);
+        timer = loop.schedule(this::retry, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
         peer.onFailure(lane, cause, wasReady || lane == Lane.ENTRIES);
     }
 
     private void retry() {
-        if (state == State.PAUSED) {
+        if (state == State.BACKING_OFF) {
             if (lane.isOnDemand()) {
                 state = State.IDLE;
             } else {
@@ -278,76 +278,76 @@ final class Link {
      * Reconnects without waiting for the backoff. Also restarts a stuck connection attempt, because the kernel
      * retransmits its SYN at growing intervals and a new attempt will succeed sooner.
      */
-    void hurry() {
-        if (state == State.PAUSED) {
+    void reconnectNow() {
+        if (state == State.BACKING_OFF) {
             cancelTimer();
             retry();
-        } else if (state == State.DIALLING && dialler != null && !dialler.isConnected() && isStuck()) {
-            Dialler old = dialler;
+        } else if (state == State.CONNECTING && dialler != null && !dialler.isConnected() && isStuck()) {
+            OutboundConnection old = dialler;
             dial();
-            old.abandon();
+            old.abort();
         }
     }
 
     private boolean isStuck() {
-        return System.nanoTime() - dialledNanos >= STUCK_NANOS;
+        return System.nanoTime() - dialStartNanos >= STUCK_NANOS;
     }
 
     /** Reconnects after the peer's address has changed. */
-    void redial() {
+    void reconnect() {
         if (state != State.CLOSED) {
-            abandon(State.IDLE, DropCause.CONNECTION_LOST);
+            disconnect(State.IDLE, DropCause.CONNECTION_LOST);
             open();
         }
     }
 
     /** Closes the link permanently. Data that was already written to the socket is still sent. */
     void close() {
-        abandon(State.CLOSED, DropCause.CLOSED);
+        disconnect(State.CLOSED, DropCause.CLOSED);
     }
 
-    private void abandon(State next, DropCause cause) {
+    private void disconnect(State next, DropCause cause) {
         cancelTimer();
-        Dialler old = dialler;
+        OutboundConnection old = dialler;
         dialler = null;
         channel = null;
         state = next;
-        dropWaiting(cause);
+        dropQueuedMessages(cause);
         if (old != null) {
-            old.abandon();
+            old.abort();
         }
     }
 
-    private void dropWaiting(DropCause cause) {
-        if (waiting.isEmpty()) {
+    private void dropQueuedMessages(DropCause cause) {
+        if (queued.isEmpty()) {
             return;
         }
         long released = 0;
-        for (Outgoing outgoing : waiting) {
+        for (OutboundMessage outgoing : queued) {
             released += outgoing.size;
             drop(outgoing, cause);
         }
-        waiting.clear();
-        release(released);
+        queued.clear();
+        releaseCapacity(released);
     }
 
     /** Counts a dropped message, and notifies the node that it was definitely not sent. */
-    private void drop(Outgoing outgoing, DropCause cause) {
-        shared.counters().dropped(cause);
+    private void drop(OutboundMessage outgoing, DropCause cause) {
+        context.counters().recordDrop(cause);
         peer.counters().sendFailures.increment();
-        shared.receiver().onNotSent(outgoing.groupId, outgoing.message);
+        context.receiver().onNotSent(outgoing.groupId, outgoing.message);
     }
 
     private void closeWhenIdle() {
-        long idleNanos = shared.config().idleTimeout().toNanos();
+        long idleNanos = context.config().idleTimeout().toNanos();
         timer = loop.schedule(
                 () -> {
                     Channel idle = channel;
                     if (state != State.READY || idle == null) {
                         return;
                     }
-                    if (waiting.isEmpty() && idle.isWritable() && System.nanoTime() - lastUseNanos >= idleNanos) {
-                        abandon(State.IDLE, DropCause.CLOSED);
+                    if (queued.isEmpty() && idle.isWritable() && System.nanoTime() - lastUseNanos >= idleNanos) {
+                        disconnect(State.IDLE, DropCause.CLOSED);
                     } else {
                         closeWhenIdle();
                     }
@@ -360,7 +360,7 @@ final class Link {
      * Closes the connection if the socket accepts no data within the dead-peer timeout. Not every kernel does this
      * itself.
      */
-    private void watchStall(Channel stalled) {
+    private void scheduleStallCheck(Channel stalled) {
         if (watchingStall) {
             return;
         }
@@ -377,10 +377,10 @@ final class Link {
                     if (lastUseNanos == lastWrite && stalled.bytesBeforeWritable() >= bytes) {
                         stalled.close();
                     } else {
-                        watchStall(stalled);
+                        scheduleStallCheck(stalled);
                     }
                 },
-                shared.config().deadPeerTimeout().toNanos(),
+                context.config().deadPeerTimeout().toNanos(),
                 TimeUnit.NANOSECONDS);
     }
 

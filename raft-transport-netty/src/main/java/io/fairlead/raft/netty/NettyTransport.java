@@ -42,28 +42,28 @@ import org.slf4j.LoggerFactory;
 public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
     private static final Peer[] NO_PEERS = {};
-    private static final long CLOSE_PATIENCE_SECONDS = 5;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final NettyTransportConfig config;
-    private final Io io;
+    private final IoBackend io;
     private final Counters counters = new Counters();
 
     /** The addresses that were registered with {@link #addPeer}, by member ID. Guarded by {@code this}. */
-    private final Map<Long, List<Address>> named = new HashMap<>();
+    private final Map<Long, List<Address>> configuredAddresses = new HashMap<>();
     /** The addresses that connected members advertised in their handshakes. Writes are guarded by {@code this}. */
-    private final Map<Long, List<Address>> heardOf = new ConcurrentHashMap<>();
+    private final Map<Long, List<Address>> advertisedAddresses = new ConcurrentHashMap<>();
 
     /** A copy-on-write array of the peers. Writes are guarded by {@code this}. */
     private volatile Peer[] peers = NO_PEERS;
 
-    private volatile @Nullable Running running;
+    private volatile @Nullable RunningState running;
     private @Nullable EventLoopGroup loops;
     private boolean started;
     private boolean closed;
 
     /** The state that exists only while the transport is running. */
-    private record Running(
-            Shared shared, Acceptor acceptor, String boundAddress, Map<EventLoop, SendQueue> sendQueues) {}
+    private record RunningState(
+            TransportContext context, Acceptor acceptor, String boundAddress, Map<EventLoop, SendQueue> sendQueues) {}
 
     /**
      * Creates a transport, which is inactive until it is started.
@@ -72,7 +72,7 @@ public final class NettyTransport implements Transport {
      */
     public NettyTransport(NettyTransportConfig config) {
         this.config = config;
-        this.io = Io.choose(config.nativeIo());
+        this.io = IoBackend.selectAvailable(config.nativeIo());
     }
 
     /**
@@ -90,11 +90,11 @@ public final class NettyTransport implements Transport {
                         "the transport was already started or closed; it can be started only" + " once");
             }
             started = true;
-            group = loops();
+            group = eventLoops();
         }
         Resolver resolver = new Resolver("raft-resolve-" + Long.toUnsignedString(config.memberId()));
-        Shared shared = new Shared(config, io, resolver, counters, new Episodes(), receiver);
-        Acceptor acceptor = new Acceptor(shared, new Connections());
+        TransportContext context = new TransportContext(config, io, resolver, counters, new LogSuppressor(), receiver);
+        Acceptor acceptor = new Acceptor(context, new InboundListener());
         String bound;
         try {
             bound = Address.format(acceptor.listen(group)); // Blocks on an event loop, so no lock may be held here.
@@ -108,8 +108,8 @@ public final class NettyTransport implements Transport {
                 resolver.close();
                 return;
             }
-            running = new Running(shared, acceptor, bound, new IdentityHashMap<>());
-            named.forEach(this::connect);
+            running = new RunningState(context, acceptor, bound, new IdentityHashMap<>());
+            configuredAddresses.forEach(this::connect);
         }
         LOG.info(
                 "listening for peers: member={} address={} io={} tls={}",
@@ -125,17 +125,17 @@ public final class NettyTransport implements Transport {
      * @throws IllegalStateException if the transport is not running
      */
     public String boundAddress() {
-        Running now = running;
-        if (now == null) {
+        RunningState state = running;
+        if (state == null) {
             throw new IllegalStateException("the transport is not started");
         }
-        return now.boundAddress;
+        return state.boundAddress;
     }
 
     /** Returns the number of open inbound peer connections. */
     int openInboundConnections() {
-        Running now = running;
-        return now == null ? 0 : now.acceptor.openConnections();
+        RunningState state = running;
+        return state == null ? 0 : state.acceptor.openConnections();
     }
 
     /** {@return a snapshot of this transport's counters} */
@@ -167,39 +167,39 @@ public final class NettyTransport implements Transport {
             LOG.error("invalid peer address: peer={} cause={}", memberId, e.getMessage());
             return;
         }
-        named.put(memberId, parsed);
-        Peer peer = find(memberId);
+        configuredAddresses.put(memberId, parsed);
+        Peer peer = findPeer(memberId);
         if (peer == null) {
             connect(memberId, parsed);
         } else {
-            peer.loop().execute(() -> peer.moveTo(parsed));
+            peer.loop().execute(() -> peer.updateAddresses(parsed));
         }
     }
 
     @Override
     public synchronized void removePeer(long memberId) {
-        named.remove(memberId);
-        heardOf.remove(memberId);
+        configuredAddresses.remove(memberId);
+        advertisedAddresses.remove(memberId);
         disconnect(memberId);
     }
 
     @Override
     public void send(long groupId, RaftMessage message) {
         assert message.from() == config.memberId() : message;
-        Peer peer = find(message.to());
-        if (peer == null && heardOf.containsKey(message.to())) {
-            peer = findHeardOf(message.to());
+        Peer peer = findPeer(message.to());
+        if (peer == null && advertisedAddresses.containsKey(message.to())) {
+            peer = connectToAdvertisedAddress(message.to());
         }
         if (peer == null) {
-            counters.dropped(DropCause.UNKNOWN_PEER);
-            Running now = running;
-            if (now != null) {
-                now.shared.receiver().onNotSent(groupId, message);
+            counters.recordDrop(DropCause.UNKNOWN_PEER);
+            RunningState state = running;
+            if (state != null) {
+                state.context.receiver().onNotSent(groupId, message);
             }
             return;
         }
         Link link = peer.link(Lane.of(message));
-        link.send(new Outgoing(link, groupId, message, Outgoing.sizeOf(message)));
+        link.send(new OutboundMessage(link, groupId, message, OutboundMessage.sizeOf(message)));
     }
 
     @Override
@@ -217,19 +217,19 @@ public final class NettyTransport implements Transport {
     public Workers loops(Workers threads) {
         AtomicInteger started = new AtomicInteger();
         return name -> started.getAndIncrement() < config.ioThreads()
-                ? new LoopWorker(name, loops().next())
+                ? new LoopWorker(name, eventLoops().next())
                 : threads.start(name);
     }
 
     /** Returns the event loops, creating them on first use. Each thread starts with its first task. */
-    private synchronized EventLoopGroup loops() {
+    private synchronized EventLoopGroup eventLoops() {
         EventLoopGroup present = loops;
         if (present == null) {
             if (closed) {
                 throw new IllegalStateException("the transport is closed");
             }
             String prefix = "raft-io-" + Long.toUnsignedString(config.memberId()) + "-";
-            present = io.loops(config.ioThreads(), new IoThreads(prefix));
+            present = io.createEventLoops(config.ioThreads(), new IoThreadFactory(prefix));
             loops = present;
         }
         return present;
@@ -237,11 +237,11 @@ public final class NettyTransport implements Transport {
 
     @Override
     public Optional<String> problemWith(long memberId) {
-        Peer peer = find(memberId);
-        return Optional.ofNullable(peer).map(Peer::problem).filter(problem -> !problem.isEmpty());
+        Peer peer = findPeer(memberId);
+        return Optional.ofNullable(peer).map(Peer::handshakeError).filter(problem -> !problem.isEmpty());
     }
 
-    private @Nullable Peer find(long memberId) {
+    private @Nullable Peer findPeer(long memberId) {
         for (Peer peer : peers) {
             if (peer.memberId() == memberId) {
                 return peer;
@@ -250,23 +250,23 @@ public final class NettyTransport implements Transport {
         return null;
     }
 
-    private synchronized @Nullable Peer findHeardOf(long memberId) {
-        List<Address> address = heardOf.get(memberId);
+    private synchronized @Nullable Peer connectToAdvertisedAddress(long memberId) {
+        List<Address> address = advertisedAddresses.get(memberId);
         if (address == null) {
             return null;
         }
-        Peer peer = find(memberId);
+        Peer peer = findPeer(memberId);
         return peer == null ? connect(memberId, address) : peer;
     }
 
     private synchronized @Nullable Peer connect(long memberId, List<Address> address) {
-        Running now = running;
-        if (now == null) {
+        RunningState state = running;
+        if (state == null) {
             return null;
         }
-        EventLoop loop = loops().next();
-        SendQueue sendQueue = now.sendQueues.computeIfAbsent(loop, SendQueue::new);
-        Peer peer = new Peer(now.shared, memberId, address, loop, sendQueue);
+        EventLoop loop = eventLoops().next();
+        SendQueue sendQueue = state.sendQueues.computeIfAbsent(loop, SendQueue::new);
+        Peer peer = new Peer(state.context, memberId, address, loop, sendQueue);
         List<Peer> more = new ArrayList<>(List.of(peers));
         more.add(peer);
         peers = more.toArray(NO_PEERS);
@@ -276,15 +276,15 @@ public final class NettyTransport implements Transport {
 
     /** Writes the queued messages, then closes the connections to a member. */
     private synchronized void disconnect(long memberId) {
-        Peer peer = find(memberId);
-        Running now = running;
-        if (peer == null || now == null) {
+        Peer peer = findPeer(memberId);
+        RunningState state = running;
+        if (peer == null || state == null) {
             return;
         }
         List<Peer> fewer = new ArrayList<>(List.of(peers));
         fewer.remove(peer);
         peers = fewer.toArray(NO_PEERS);
-        SendQueue sendQueue = now.sendQueues.get(peer.loop());
+        SendQueue sendQueue = state.sendQueues.get(peer.loop());
         peer.loop().execute(() -> {
             if (sendQueue != null) {
                 sendQueue.drain();
@@ -298,26 +298,26 @@ public final class NettyTransport implements Transport {
         EventLoopGroup last;
         synchronized (this) {
             closed = true;
-            Running now = running;
-            if (now != null) {
-                now.acceptor.close();
+            RunningState state = running;
+            if (state != null) {
+                state.acceptor.close();
                 for (Peer peer : peers) {
                     disconnect(peer.memberId());
                 }
-                now.shared.resolver().close();
+                state.context.resolver().close();
                 running = null;
             }
             last = loops;
         }
         if (last != null) {
-            Future<?> end = last.shutdownGracefully(0, CLOSE_PATIENCE_SECONDS, TimeUnit.SECONDS);
-            if (!isLoopOf(last)) {
-                end.awaitUninterruptibly(CLOSE_PATIENCE_SECONDS, TimeUnit.SECONDS);
+            Future<?> end = last.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (!isInEventLoop(last)) {
+                end.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             }
         }
     }
 
-    private static boolean isLoopOf(EventLoopGroup group) {
+    private static boolean isInEventLoop(EventLoopGroup group) {
         for (EventExecutor loop : group) {
             if (loop.inEventLoop()) {
                 return true;
@@ -327,11 +327,11 @@ public final class NettyTransport implements Transport {
     }
 
     /** Creates Netty threads whose names include the member ID. */
-    private static final class IoThreads extends DefaultThreadFactory {
+    private static final class IoThreadFactory extends DefaultThreadFactory {
         private final AtomicInteger count = new AtomicInteger();
         private final String prefix;
 
-        IoThreads(String prefix) {
+        IoThreadFactory(String prefix) {
             super("raft-io");
             this.prefix = prefix;
         }
@@ -346,25 +346,25 @@ public final class NettyTransport implements Transport {
      * Updates the peers when an inbound connection opens or closes. Runs on the event loops, and rarely enough to take
      * a lock.
      */
-    private final class Connections implements Acceptor.Listener {
+    private final class InboundListener implements Acceptor.Listener {
         @Override
         public void onConnected(long memberId, String address) {
             synchronized (NettyTransport.this) {
-                hearOf(memberId, address);
-                Peer peer = find(memberId);
+                recordAdvertisedAddress(memberId, address);
+                Peer peer = findPeer(memberId);
                 if (peer != null && running != null) {
-                    List<Address> itself = heardOf.getOrDefault(memberId, List.of());
-                    peer.loop().execute(() -> peer.onHeardFrom(itself));
+                    List<Address> advertised = advertisedAddresses.getOrDefault(memberId, List.of());
+                    peer.loop().execute(() -> peer.onInboundConnection(advertised));
                 }
             }
         }
 
-        private void hearOf(long memberId, String address) {
+        private void recordAdvertisedAddress(long memberId, String address) {
             if (address.isEmpty() || closed) {
                 return;
             }
             try {
-                heardOf.put(memberId, Address.parseAll(address));
+                advertisedAddresses.put(memberId, Address.parseAll(address));
             } catch (IllegalArgumentException e) {
                 LOG.debug("peer has no usable address: peer={} cause={}", memberId, e.getMessage());
             }
@@ -373,8 +373,8 @@ public final class NettyTransport implements Transport {
         @Override
         public void onDisconnected(long memberId) {
             synchronized (NettyTransport.this) {
-                heardOf.remove(memberId);
-                if (!named.containsKey(memberId)) {
+                advertisedAddresses.remove(memberId);
+                if (!configuredAddresses.containsKey(memberId)) {
                     disconnect(memberId);
                 }
             }

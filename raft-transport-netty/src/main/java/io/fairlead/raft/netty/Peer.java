@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The outbound connections to another member: one link per lane, all on the same event loop.
  *
- * <p><b>Threads:</b> any thread may call {@link #link} and {@link #problem}; all other methods run on the event loop.
+ * <p><b>Threads:</b> any thread may call {@link #link} and {@link #handshakeError}; all other methods run on the event loop.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
     private static final long WARN_AFTER_NANOS = 1_000_000_000L;
-    private static final int MAX_FORMER = 3;
+    private static final int MAX_PREVIOUS_ADDRESSES = 3;
 
-    private final Shared shared;
+    private final TransportContext context;
     private final long memberId;
     private final EventLoop loop;
     private final Map<Lane, Link> links = new EnumMap<>(Lane.class);
@@ -29,25 +29,25 @@ final class Peer {
     /** All addresses of the member, in the order in which they are tried. */
     private List<Address> addresses;
     /** The addresses that the member advertised in its handshake, if any. */
-    private List<Address> ownWord = List.of();
+    private List<Address> advertisedAddresses = List.of();
     /** The member's previously configured addresses, most recent first. */
-    private final Deque<List<Address>> former = new ArrayDeque<>();
+    private final Deque<List<Address>> previousAddresses = new ArrayDeque<>();
     /** The advertised and previous addresses that are not in {@link #addresses}. */
-    private List<Address> elsewhere = List.of();
+    private List<Address> fallbackAddresses = List.of();
 
     private long failingSinceNanos;
     private int failures;
     private boolean warned;
-    private volatile String problem = "";
+    private volatile String handshakeError = "";
 
-    Peer(Shared shared, long memberId, List<Address> addresses, EventLoop loop, SendQueue sendQueue) {
-        this.shared = shared;
+    Peer(TransportContext context, long memberId, List<Address> addresses, EventLoop loop, SendQueue sendQueue) {
+        this.context = context;
         this.memberId = memberId;
         this.addresses = addresses;
         this.loop = loop;
-        shared.counters().peers.put(memberId, counters);
+        context.counters().peers.put(memberId, counters);
         for (Lane lane : Lane.values()) {
-            links.put(lane, new Link(shared, this, lane, loop, sendQueue));
+            links.put(lane, new Link(context, this, lane, loop, sendQueue));
         }
     }
 
@@ -75,22 +75,22 @@ final class Peer {
      * configured address can be outdated: after a member moves, each group reports the old address until its
      * configuration is changed.
      */
-    Target target(int attempt) {
-        if (elsewhere.isEmpty()) {
-            return target(addresses, attempt);
+    Target selectTarget(int attempt) {
+        if (fallbackAddresses.isEmpty()) {
+            return selectTarget(addresses, attempt);
         }
-        return target(attempt % 2 == 0 ? addresses : elsewhere, attempt / 2);
+        return selectTarget(attempt % 2 == 0 ? addresses : fallbackAddresses, attempt / 2);
     }
 
-    private static Target target(List<Address> candidates, int turn) {
+    private static Target selectTarget(List<Address> candidates, int turn) {
         return new Target(candidates.get(turn % candidates.size()), turn / candidates.size());
     }
 
-    private void lookElsewhere() {
-        Set<Address> all = new LinkedHashSet<>(ownWord);
-        former.forEach(all::addAll);
+    private void updateFallbackAddresses() {
+        Set<Address> all = new LinkedHashSet<>(advertisedAddresses);
+        previousAddresses.forEach(all::addAll);
         addresses.forEach(all::remove);
-        elsewhere = List.copyOf(all);
+        fallbackAddresses = List.copyOf(all);
     }
 
     Link link(Lane lane) {
@@ -110,55 +110,55 @@ final class Peer {
     }
 
     /** Updates the member's addresses, and reconnects if they have changed. */
-    void moveTo(List<Address> newAddresses) {
+    void updateAddresses(List<Address> newAddresses) {
         assert loop.inEventLoop();
         if (!newAddresses.equals(addresses)) {
             LOG.info("peer address changed: peer={} from={} to={}", memberId, address(), Address.format(newAddresses));
-            former.remove(newAddresses);
-            former.addFirst(addresses);
-            if (former.size() > MAX_FORMER) {
-                former.removeLast();
+            previousAddresses.remove(newAddresses);
+            previousAddresses.addFirst(addresses);
+            if (previousAddresses.size() > MAX_PREVIOUS_ADDRESSES) {
+                previousAddresses.removeLast();
             }
             addresses = newAddresses;
-            lookElsewhere();
-            links.values().forEach(Link::redial);
+            updateFallbackAddresses();
+            links.values().forEach(Link::reconnect);
         }
     }
 
     /**
      * Retries failed connections immediately, because the member has just connected to us and is probably reachable.
      *
-     * @param newOwnWord the addresses that the member advertised, if any
+     * @param advertised the addresses that the member advertised, if any
      */
-    void onHeardFrom(List<Address> newOwnWord) {
+    void onInboundConnection(List<Address> advertised) {
         assert loop.inEventLoop();
-        ownWord = newOwnWord;
-        lookElsewhere();
-        links.values().forEach(Link::hurry);
+        advertisedAddresses = advertised;
+        updateFallbackAddresses();
+        links.values().forEach(Link::reconnectNow);
     }
 
     void close() {
         assert loop.inEventLoop();
         links.values().forEach(Link::close);
-        shared.counters().peers.remove(memberId, counters);
+        context.counters().peers.remove(memberId, counters);
     }
 
     /** Records why the handshake with a reachable peer failed. */
-    void onObjection(String cause) {
-        problem = "at " + address() + ": " + cause;
+    void onHandshakeFailed(String cause) {
+        handshakeError = "at " + address() + ": " + cause;
     }
 
     /**
      * Returns why the last handshake failed, or an empty string if none has failed since the last success. Any thread
      * may call this method.
      */
-    String problem() {
-        return problem;
+    String handshakeError() {
+        return handshakeError;
     }
 
     /** Resets the failure state when a connection becomes ready for messages. */
     void onReady(Lane lane) {
-        problem = "";
+        handshakeError = "";
         if (lane == Lane.ENTRIES) {
             counters.setConnected(true);
         }
@@ -194,7 +194,7 @@ final class Peer {
             LOG.debug("peer unreachable: peer={} address={} lane={} cause={}", memberId, address(), lane, cause);
         }
         if (lostMessages) {
-            shared.receiver().onUnreachable(memberId);
+            context.receiver().onUnreachable(memberId);
         }
     }
 }

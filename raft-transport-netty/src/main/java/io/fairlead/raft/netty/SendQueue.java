@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendQueue {
     private final EventLoop loop;
-    private final AtomicReference<@Nullable Outgoing> top = new AtomicReference<>();
-    private final List<Link> touched = new ArrayList<>();
+    private final AtomicReference<@Nullable OutboundMessage> top = new AtomicReference<>();
+    private final List<Link> linksToWrite = new ArrayList<>();
     private final Runnable drain = this::drain;
 
     SendQueue(EventLoop loop) {
@@ -29,8 +29,8 @@ final class SendQueue {
     }
 
     /** Queues a message, and schedules a drain if the queue was empty. */
-    void push(Outgoing outgoing) {
-        Outgoing below;
+    void push(OutboundMessage outgoing) {
+        OutboundMessage below;
         do {
             below = top.getPlain();
             outgoing.next = below;
@@ -43,27 +43,27 @@ final class SendQueue {
     /** Passes all queued messages to their links, then lets each of those links write once. */
     void drain() {
         assert loop.inEventLoop();
-        Outgoing first = reverse(top.getAndSet(null));
+        OutboundMessage first = reverse(top.getAndSet(null));
         while (first != null) {
-            Outgoing next = first.next;
+            OutboundMessage next = first.next;
             first.next = null;
             if (first.link.offer(first)) {
-                touched.add(first.link);
+                linksToWrite.add(first.link);
             }
             first = next;
         }
-        for (int i = 0; i < touched.size(); i++) {
-            touched.get(i).write();
+        for (int i = 0; i < linksToWrite.size(); i++) {
+            linksToWrite.get(i).write();
         }
-        touched.clear();
+        linksToWrite.clear();
     }
 
     /** Reverses the stack, so that the oldest message comes first. */
-    private static @Nullable Outgoing reverse(@Nullable Outgoing stack) {
-        Outgoing reversed = null;
-        Outgoing rest = stack;
+    private static @Nullable OutboundMessage reverse(@Nullable OutboundMessage stack) {
+        OutboundMessage reversed = null;
+        OutboundMessage rest = stack;
         while (rest != null) {
-            Outgoing next = rest.next;
+            OutboundMessage next = rest.next;
             rest.next = reversed;
             reversed = rest;
             rest = next;

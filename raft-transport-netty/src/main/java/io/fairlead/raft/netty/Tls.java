@@ -28,7 +28,7 @@ import javax.net.ssl.SSLException;
 public final class Tls {
     private static final Pattern ALERT = Pattern.compile(".*fatal alert: (\\w+).*", Pattern.DOTALL);
     /** The TLS alerts that mean that the remote side rejected a certificate. */
-    private static final Set<String> REFUSALS = Set.of(
+    private static final Set<String> CERTIFICATE_ALERTS = Set.of(
             "bad_certificate",
             "unsupported_certificate",
             "certificate_revoked",
@@ -167,7 +167,7 @@ public final class Tls {
     public static boolean isRefusedCertificate(Throwable failure) {
         String message = String.valueOf(causeOf(failure).getMessage());
         Matcher alert = ALERT.matcher(message);
-        return message.startsWith(PLAIN_ALERT) || (alert.matches() && REFUSALS.contains(alert.group(1)));
+        return message.startsWith(PLAIN_ALERT) || (alert.matches() && CERTIFICATE_ALERTS.contains(alert.group(1)));
     }
 
     private static Throwable causeOf(Throwable failure) {
@@ -185,12 +185,12 @@ public final class Tls {
     }
 
     /** Creates the TLS handler for an outbound connection. */
-    SslHandler dialling(Channel channel, Address address) {
+    SslHandler newClientHandler(Channel channel, Address address) {
         return client.newHandler(channel.alloc(), address.serverName(), address.port(), handshakes);
     }
 
     /** Creates the TLS handler for an inbound connection. */
-    SslHandler accepting(Channel channel) {
+    SslHandler newServerHandler(Channel channel) {
         return channel.remoteAddress() instanceof InetSocketAddress remote && remote.getAddress() != null
                 ? server.newHandler(channel.alloc(), remote.getAddress().getHostAddress(), remote.getPort(), handshakes)
                 : server.newHandler(channel.alloc(), handshakes);

@@ -19,33 +19,33 @@ final class Certificates {
     }
 
     /** Creates a CA, and writes its certificate to a file with the given name. */
-    static Certificates authority(Path directory, String name) throws Exception {
+    static Certificates createAuthority(Path directory, String name) throws Exception {
         X509Bundle authority = builder(name).setIsCertificateAuthority(true).buildSelfSigned();
         Certificates certificates = new Certificates(directory, name, authority);
-        Files.writeString(certificates.pem(name), authority.getCertificatePEM());
+        Files.writeString(certificates.certificateFile(name), authority.getCertificatePEM());
         return certificates;
     }
 
     /** Creates a key and a CA-signed certificate for a member. */
-    void sign(String member, UnaryOperator<CertificateBuilder> alternativeName) throws Exception {
+    void issueCertificate(String member, UnaryOperator<CertificateBuilder> alternativeName) throws Exception {
         X509Bundle bundle = alternativeName.apply(builder(member)).buildIssuedBy(authority);
-        Files.writeString(pem(member), bundle.getCertificatePEM());
-        Files.writeString(key(member), bundle.getPrivateKeyPEM());
+        Files.writeString(certificateFile(member), bundle.getCertificatePEM());
+        Files.writeString(keyFile(member), bundle.getPrivateKeyPEM());
     }
 
     /** Returns the certificate file of a member or of the CA. */
-    Path pem(String member) {
+    Path certificateFile(String member) {
         return directory.resolve(member + ".pem");
     }
 
     /** Returns the private key file of a member. */
-    Path key(String member) {
+    Path keyFile(String member) {
         return directory.resolve(member + ".key");
     }
 
     /** Returns the certificate file of the CA. */
-    Path trusted() {
-        return pem(name);
+    Path caCertificateFile() {
+        return certificateFile(name);
     }
 
     private static CertificateBuilder builder(String commonName) {

@@ -40,7 +40,7 @@ class FirstStepsTest {
     private final Map<Integer, RaftNode> nodes = new TreeMap<>();
     private final Map<Integer, RaftGroup<Long>> groups = new TreeMap<>();
     private final String[] addresses = new String[5];
-    private Membership founders;
+    private Membership initialMembers;
 
     private static final class Counter implements StateMachine<Long> {
         private long value;
@@ -63,7 +63,7 @@ class FirstStepsTest {
     }
 
     @BeforeEach
-    void find_ports() throws IOException {
+    void findFreePorts() throws IOException {
         ServerSocket[] sockets = new ServerSocket[addresses.length];
         for (int i = 0; i < sockets.length; i++) {
             sockets[i] = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -72,7 +72,7 @@ class FirstStepsTest {
         for (ServerSocket socket : sockets) {
             socket.close();
         }
-        founders = Membership.at(addresses[0], addresses[1], addresses[2]);
+        initialMembers = Membership.at(addresses[0], addresses[1], addresses[2]);
     }
 
     @AfterEach
@@ -106,89 +106,89 @@ class FirstStepsTest {
         return Objects.requireNonNull(groups.get(member));
     }
 
-    private static <T> T get(CompletionStage<T> stage) throws Exception {
+    private static <T> T awaitResult(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
-    private static ByteBuffer one() {
+    private static ByteBuffer incrementCommand() {
         return ByteBuffer.allocate(8).putLong(0, 1);
     }
 
     private RaftGroup<Long> leader() throws Exception {
-        get(group(1).readBarrier(Consistency.LINEARIZABLE));
+        awaitResult(group(1).readBarrier(Consistency.LINEARIZABLE));
         return group((int) group(1).status().leader());
     }
 
     @Test
-    void a_fourth_member_is_added_by_its_address_alone() throws Exception {
+    void fourth_member_joins_without_initial_membership() throws Exception {
         for (int member = 1; member <= 3; member++) {
-            start(member, 1, founders);
+            start(member, 1, initialMembers);
         }
         start(4, 1, Membership.of());
 
-        get(leader().changeMembership(founders.withVoter(4, addresses[3]), -1));
+        awaitResult(leader().changeMembership(initialMembers.withVoter(4, addresses[3]), -1));
 
-        assertThat(get(group(4).propose(one()))).isEqualTo(1);
+        assertThat(awaitResult(group(4).propose(incrementCommand()))).isEqualTo(1);
         RaftGroup<Long> group = leader();
         Membership present = Membership.of(group.configuration());
         CompletionStage<Configuration> changed = group.changeMembership(present.without(4), -1);
-        get(changed);
-        assertThat(Membership.of(group(1).configuration())).isEqualTo(founders);
+        awaitResult(changed);
+        assertThat(Membership.of(group(1).configuration())).isEqualTo(initialMembers);
     }
 
     @Test
-    void a_group_grows_moves_and_shrinks() throws Exception {
+    void members_can_be_added_replaced_and_removed() throws Exception {
         RaftGroup<Long> leader = start(1, 1, Membership.at(addresses[0]));
-        get(leader.readBarrier(Consistency.LINEARIZABLE));
+        awaitResult(leader.readBarrier(Consistency.LINEARIZABLE));
 
-        open(4);
+        startJoiningMember(4);
         String address = addresses[3];
         Membership present = Membership.of(leader.configuration());
         CompletionStage<Configuration> grown = leader.changeMembership(
                 present.withVoter(4, address), leader.status().configurationIndex());
-        present = Membership.of(get(grown));
+        present = Membership.of(awaitResult(grown));
 
-        open(5);
+        startJoiningMember(5);
         address = addresses[4];
         CompletionStage<Configuration> moved = leader.changeMembership(
                 present.withVoter(5, address).without(4), leader.status().configurationIndex());
-        present = Membership.of(get(moved));
+        present = Membership.of(awaitResult(moved));
 
         CompletionStage<Configuration> shrunk =
                 leader.changeMembership(present.without(5), leader.status().configurationIndex());
-        assertThat(Membership.of(get(shrunk))).isEqualTo(Membership.at(addresses[0]));
+        assertThat(Membership.of(awaitResult(shrunk))).isEqualTo(Membership.at(addresses[0]));
     }
 
-    private void open(int member) {
+    private void startJoiningMember(int member) {
         RaftNode node = node(member, 1);
-        RaftGroup<Long> newcomer = node.openGroup(Membership.of(), new Counter());
+        RaftGroup<Long> newMember = node.openGroup(Membership.of(), new Counter());
         node.start();
-        groups.put(member, newcomer);
+        groups.put(member, newMember);
     }
 
     @Test
-    void a_member_that_was_added_is_restarted_with_the_founders_list() throws Exception {
+    void added_member_can_restart_with_initial_membership() throws Exception {
         for (int member = 1; member <= 3; member++) {
-            start(member, 1, founders);
+            start(member, 1, initialMembers);
         }
         start(4, 1, Membership.of());
-        get(leader().changeMembership(founders.withVoter(4, addresses[3]), -1));
+        awaitResult(leader().changeMembership(initialMembers.withVoter(4, addresses[3]), -1));
         Objects.requireNonNull(nodes.remove(4)).close();
 
-        start(4, 1, founders);
+        start(4, 1, initialMembers);
 
-        assertThat(get(group(4).propose(one()))).isEqualTo(1);
+        assertThat(awaitResult(group(4).propose(incrementCommand()))).isEqualTo(1);
     }
 
     @Test
-    void whoever_waits_in_a_callback_for_another_answer_is_told_so_at_once() throws Exception {
+    void blocking_on_proposal_inside_callback_fails_immediately() throws Exception {
         RaftGroup<Long> alone = start(1, 1, Membership.at(addresses[0]));
         // Attach the stage before the future completes; otherwise it would run on the test thread.
         CompletableFuture<Long> first = new CompletableFuture<>();
         CompletionStage<Long> second = first.thenApply(
-                sum -> alone.propose(one()).toCompletableFuture().join());
+                sum -> alone.propose(incrementCommand()).toCompletableFuture().join());
 
-        alone.propose(alone.newProposal(one()), new RaftGroup.ProposalCallback<Long>() {
+        alone.propose(alone.newProposal(incrementCommand()), new RaftGroup.ProposalCallback<Long>() {
             @Override
             public void onApplied(long index, Long sum) {
                 first.complete(sum);
@@ -200,26 +200,26 @@ class FirstStepsTest {
             }
         });
 
-        assertThatThrownBy(() -> get(second)).hasStackTraceContaining("callback");
+        assertThatThrownBy(() -> awaitResult(second)).hasStackTraceContaining("callback");
     }
 
     @Test
-    void explain_names_another_cluster_that_is_at_the_address() throws Exception {
-        RaftGroup<Long> first = start(1, 1, founders);
-        start(2, 2, founders);
-        get(first.propose(one()).handle((sum, failure) -> true));
+    void explain_reports_peer_with_different_cluster_id() throws Exception {
+        RaftGroup<Long> first = start(1, 1, initialMembers);
+        start(2, 2, initialMembers);
+        awaitResult(first.propose(incrementCommand()).handle((sum, failure) -> true));
 
-        assertThat(get(first.explain()))
+        assertThat(awaitResult(first.explain()))
                 .anyMatch(finding -> finding.contains("member 1 belongs to cluster 1, member 2 to 2"));
     }
 
     /** The cluster works because each member advertises its own address in the handshake. */
     @Test
-    void two_addresses_that_are_swapped_in_one_list_do_not_matter() throws Exception {
+    void cluster_forms_although_one_member_has_two_peer_addresses_swapped() throws Exception {
         RaftGroup<Long> first = start(1, 1, Membership.at(addresses[0], addresses[2], addresses[1]));
-        start(2, 1, founders);
-        start(3, 1, founders);
+        start(2, 1, initialMembers);
+        start(3, 1, initialMembers);
 
-        assertThat(get(first.propose(one()))).isEqualTo(1);
+        assertThat(awaitResult(first.propose(incrementCommand()))).isEqualTo(1);
     }
 }

@@ -35,62 +35,62 @@ class HandshakeTest {
     }
 
     @Nested
-    class A_member_is_refused {
+    class HandshakeRejection {
         @Test
-        void that_belongs_to_another_cluster() {
-            Node one = nodes.start(1, 0xBAD, "127.0.0.1:0", options -> options);
-            Node two = nodes.start(2);
+        void peer_from_another_cluster_is_rejected() {
+            Node node1 = nodes.start(1, 0xBAD, "127.0.0.1:0", options -> options);
+            Node node2 = nodes.start(2);
 
-            one.knows(two);
+            node1.addPeer(node2);
 
-            assertRefused(one, two);
+            assertRejected(node1, node2);
         }
 
         @Test
-        void that_looks_for_another_member() {
-            Node one = nodes.start(1);
-            Node two = nodes.start(2);
+        void handshake_for_another_member_id_is_rejected() {
+            Node node1 = nodes.start(1);
+            Node node2 = nodes.start(2);
 
-            one.transport.addPeer(3, two.address());
+            node1.transport.addPeer(3, node2.address());
 
-            assertRefused(one, two);
+            assertRejected(node1, node2);
         }
 
         @Test
-        void that_the_receiver_was_told_not_to_admit() {
-            Node one = nodes.start(1, options -> options.incarnation(() -> 77));
-            Node two = nodes.start(
+        void peer_that_fails_peer_check_is_rejected() {
+            Node node1 = nodes.start(1, options -> options.incarnation(() -> 77));
+            Node node2 = nodes.start(
                     2,
                     options -> options.peerCheck((member, incarnation) ->
                             incarnation == 77 ? Optional.of("its disk was wiped") : Optional.empty()));
 
-            one.knows(two);
+            node1.addPeer(node2);
 
-            assertRefused(one, two);
+            assertRejected(node1, node2);
         }
 
-        private void assertRefused(Node one, Node two) {
+        private void assertRejected(Node node1, Node node2) {
             Nodes.await(
                     "repeated rejections counted by the sender",
-                    () -> one.stats().handshakesRefusedByPeers() >= 3);
+                    () -> node1.stats().handshakesRefusedByPeers() >= 3);
             Nodes.await(
                     "repeated rejections counted by the receiver",
-                    () -> two.stats().handshakesRefusedHere() >= 3);
-            assertThat(one.stats().connects()).isZero();
-            assertThat(two.stats().accepted()).isZero();
+                    () -> node2.stats().handshakesRefusedHere() >= 3);
+            assertThat(node1.stats().connects()).isZero();
+            assertThat(node2.stats().accepted()).isZero();
         }
 
         @Test
-        void that_speaks_other_versions() throws IOException {
-            HelloReply reply = answerTo(new Hello(2, 3, 0, Nodes.CLUSTER, 1, 0, 2, 0, ""));
+        void peer_without_common_protocol_version_is_rejected() throws IOException {
+            HelloReply reply = sendRejectedHandshake(new Hello(2, 3, 0, Nodes.CLUSTER, 1, 0, 2, 0, ""));
 
             assertThat(reply.refusal()).isEqualTo(HandshakeRefusal.VERSION);
             assertThat(reply.reason()).contains("versions 2 to 3", "1 to 1");
         }
 
         @Test
-        void that_is_told_why() throws IOException {
-            HelloReply reply = answerTo(new Hello(1, 1, 0, 0xBAD, 1, 0, 2, 0, ""));
+        void rejection_response_contains_reason() throws IOException {
+            HelloReply reply = sendRejectedHandshake(new Hello(1, 1, 0, 0xBAD, 1, 0, 2, 0, ""));
 
             assertThat(reply.refusal()).isEqualTo(HandshakeRefusal.WRONG_CLUSTER);
             assertThat(reply.reason()).contains("cluster bad", "to c1");
@@ -98,33 +98,33 @@ class HandshakeTest {
         }
 
         @Test
-        void that_has_no_id_or_the_receiver_s_or_asks_for_a_lane_that_is_none() throws IOException {
-            assertThat(answerTo(RawPeer.hello(0, 2)).refusal()).isEqualTo(HandshakeRefusal.BAD_SENDER);
-            assertThat(answerTo(RawPeer.hello(2, 2)).refusal()).isEqualTo(HandshakeRefusal.BAD_SENDER);
-            assertThat(answerTo(new Hello(1, 1, 0, Nodes.CLUSTER, 1, 0, 2, 3, ""))
+        void handshake_with_invalid_sender_id_or_lane_is_rejected() throws IOException {
+            assertThat(sendRejectedHandshake(RawPeer.hello(0, 2)).refusal()).isEqualTo(HandshakeRefusal.BAD_SENDER);
+            assertThat(sendRejectedHandshake(RawPeer.hello(2, 2)).refusal()).isEqualTo(HandshakeRefusal.BAD_SENDER);
+            assertThat(sendRejectedHandshake(new Hello(1, 1, 0, Nodes.CLUSTER, 1, 0, 2, 3, ""))
                             .refusal())
                     .isEqualTo(HandshakeRefusal.BAD_SENDER);
         }
 
-        private HelloReply answerTo(Hello hello) throws IOException {
-            Node two = nodes.start(2);
-            try (Socket socket = RawPeer.dial(two.address())) {
-                socket.getOutputStream().write(RawPeer.bytesOf(hello));
-                HelloReply reply = read(RawPeer.readHandshake(socket));
+        private HelloReply sendRejectedHandshake(Hello hello) throws IOException {
+            Node node2 = nodes.start(2);
+            try (Socket socket = RawPeer.dial(node2.address())) {
+                socket.getOutputStream().write(RawPeer.encode(hello));
+                HelloReply reply = decodeResponse(RawPeer.readHandshake(socket));
                 RawPeer.awaitClose(socket);
-                assertThat(two.stats().handshakesRefusedHere()).isEqualTo(1);
+                assertThat(node2.stats().handshakesRefusedHere()).isEqualTo(1);
                 return reply;
             }
         }
     }
 
     @Test
-    void a_newer_member_is_answered_in_the_version_that_both_speak() throws IOException {
-        Node two = nodes.start(2);
-        try (Socket socket = RawPeer.dial(two.address())) {
-            socket.getOutputStream().write(RawPeer.bytesOf(new Hello(1, 9, -1, Nodes.CLUSTER, 1, 5, 2, 1, "")));
+    void newer_peer_negotiates_common_protocol_version() throws IOException {
+        Node node2 = nodes.start(2);
+        try (Socket socket = RawPeer.dial(node2.address())) {
+            socket.getOutputStream().write(RawPeer.encode(new Hello(1, 9, -1, Nodes.CLUSTER, 1, 5, 2, 1, "")));
 
-            HelloReply reply = read(RawPeer.readHandshake(socket));
+            HelloReply reply = decodeResponse(RawPeer.readHandshake(socket));
 
             assertThat(reply.refusal()).isEqualTo(HandshakeRefusal.NONE);
             assertThat(reply.version()).isEqualTo(1);
@@ -134,99 +134,99 @@ class HandshakeTest {
     }
 
     @Test
-    void a_refused_member_gets_in_when_the_reason_is_gone() throws InterruptedException {
+    void rejected_peer_connects_once_peer_check_passes() throws InterruptedException {
         AtomicBoolean admit = new AtomicBoolean();
-        Node one = nodes.start(1);
-        Node two = nodes.start(
+        Node node1 = nodes.start(1);
+        Node node2 = nodes.start(
                 2,
                 options -> options.peerCheck(
                         (member, incarnation) -> admit.get() ? Optional.empty() : Optional.of("not yet")));
-        one.knows(two);
-        Nodes.await("a refusal", () -> one.stats().handshakesRefusedByPeers() >= 1);
+        node1.addPeer(node2);
+        Nodes.await("a refusal", () -> node1.stats().handshakesRefusedByPeers() >= 1);
 
         admit.set(true);
-        one.awaitConnects(2);
-        one.send(HEARTBEAT);
+        node1.awaitConnects(2);
+        node1.send(HEARTBEAT);
 
-        assertThat(two.next()).isEqualTo(HEARTBEAT);
+        assertThat(node2.awaitMessage()).isEqualTo(HEARTBEAT);
     }
 
     @Nested
-    class A_connection_is_closed_and_counted {
+    class ConnectionClosing {
         @Test
-        void that_starts_with_another_protocol() throws IOException {
-            Node two = nodes.start(2);
-            try (Socket socket = RawPeer.dial(two.address())) {
+        void connection_with_foreign_protocol_is_closed() throws IOException {
+            Node node2 = nodes.start(2);
+            try (Socket socket = RawPeer.dial(node2.address())) {
                 socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 RawPeer.awaitClose(socket);
             }
-            assertThat(two.stats().malformedFrames()).isEqualTo(1);
+            assertThat(node2.stats().malformedFrames()).isEqualTo(1);
         }
 
         @Test
-        void that_turns_into_noise() throws Exception {
-            Node two = nodes.start(2);
+        void connection_is_closed_after_random_bytes() throws Exception {
+            Node node2 = nodes.start(2);
             byte[] noise = new byte[10_000];
             new Random(3).nextBytes(noise);
             noise[0] = 0; // Keep the frame length within the limit.
             noise[1] = 0;
-            try (Socket socket = admitted(two)) {
-                socket.getOutputStream().write(RawPeer.bytesOf(HEARTBEAT));
+            try (Socket socket = connectAndHandshake(node2)) {
+                socket.getOutputStream().write(RawPeer.encode(HEARTBEAT));
                 socket.getOutputStream().write(noise);
                 socket.shutdownOutput();
-                assertThat(two.next()).isEqualTo(HEARTBEAT);
+                assertThat(node2.awaitMessage()).isEqualTo(HEARTBEAT);
                 RawPeer.awaitClose(socket);
             }
         }
 
         @Test
-        void that_has_a_damaged_frame() throws Exception {
-            Node two = nodes.start(2);
-            byte[] frame = RawPeer.bytesOf(HEARTBEAT);
+        void corrupt_frame_closes_connection() throws Exception {
+            Node node2 = nodes.start(2);
+            byte[] frame = RawPeer.encode(HEARTBEAT);
             frame[frame.length - 1] ^= 1;
-            try (Socket socket = admitted(two)) {
-                socket.getOutputStream().write(RawPeer.bytesOf(HEARTBEAT));
+            try (Socket socket = connectAndHandshake(node2)) {
+                socket.getOutputStream().write(RawPeer.encode(HEARTBEAT));
                 socket.getOutputStream().write(frame);
-                socket.getOutputStream().write(RawPeer.bytesOf(HEARTBEAT));
+                socket.getOutputStream().write(RawPeer.encode(HEARTBEAT));
                 RawPeer.awaitClose(socket);
             }
-            assertThat(two.next()).isEqualTo(HEARTBEAT);
-            assertThat(two.stats().malformedFrames()).isEqualTo(1);
-            assertThat(two.received).hasValue(1);
+            assertThat(node2.awaitMessage()).isEqualTo(HEARTBEAT);
+            assertThat(node2.stats().malformedFrames()).isEqualTo(1);
+            assertThat(node2.received).hasValue(1);
         }
 
         @Test
-        void that_announces_an_oversized_frame() throws IOException {
-            Node two = nodes.start(2, options -> options.maxFrameBytes(64 << 10));
-            try (Socket socket = admitted(two)) {
+        void oversized_frame_closes_connection() throws IOException {
+            Node node2 = nodes.start(2, options -> options.maxFrameBytes(64 << 10));
+            try (Socket socket = connectAndHandshake(node2)) {
                 socket.getOutputStream().write(new byte[] {0, 1, 0, 1, 0, 0, 0, 0});
                 RawPeer.awaitClose(socket);
             }
-            assertThat(two.stats().oversizedFrames()).isEqualTo(1);
-            assertThat(two.stats().malformedFrames()).isZero();
+            assertThat(node2.stats().oversizedFrames()).isEqualTo(1);
+            assertThat(node2.stats().malformedFrames()).isZero();
         }
 
         @Test
-        void that_says_nothing_for_too_long() throws IOException {
-            Node two = nodes.start(2, options -> options.handshakeTimeout(Duration.ofMillis(50)));
-            try (Socket socket = RawPeer.dial(two.address())) {
+        void handshake_timeout_closes_connection() throws IOException {
+            Node node2 = nodes.start(2, options -> options.handshakeTimeout(Duration.ofMillis(50)));
+            try (Socket socket = RawPeer.dial(node2.address())) {
                 RawPeer.awaitClose(socket);
             }
-            assertThat(two.stats().accepted()).isZero();
+            assertThat(node2.stats().accepted()).isZero();
         }
 
         @Test
-        void that_is_the_oldest_of_too_many_without_a_handshake() throws IOException {
-            Node two = nodes.start(2, options -> options.handshakeTimeout(Duration.ofHours(1)));
+        void oldest_connection_is_closed_when_too_many_handshakes_are_pending() throws IOException {
+            Node node2 = nodes.start(2, options -> options.handshakeTimeout(Duration.ofHours(1)));
             List<Socket> silent = new ArrayList<>();
-            try (Socket member = admitted(two)) {
-                for (int i = 0; i < 2 * Acceptor.MAX_UNIDENTIFIED; i++) {
-                    silent.add(RawPeer.dial(two.address()));
+            try (Socket member = connectAndHandshake(node2)) {
+                for (int i = 0; i < 2 * Acceptor.MAX_PENDING_HANDSHAKES; i++) {
+                    silent.add(RawPeer.dial(node2.address()));
                 }
 
                 RawPeer.awaitClose(silent.get(0));
-                member.getOutputStream().write(RawPeer.bytesOf(HEARTBEAT));
-                Nodes.await("the message", () -> two.received.get() == 1);
+                member.getOutputStream().write(RawPeer.encode(HEARTBEAT));
+                Nodes.await("the message", () -> node2.received.get() == 1);
             } finally {
                 for (Socket socket : silent) {
                     socket.close();
@@ -235,25 +235,25 @@ class HandshakeTest {
         }
 
         @Test
-        void that_its_peer_has_replaced() throws IOException {
-            Node two = nodes.start(2);
-            try (Socket older = admitted(two);
-                    Socket newer = admitted(two)) {
+        void new_connection_from_same_peer_closes_old_one() throws IOException {
+            Node node2 = nodes.start(2);
+            try (Socket older = connectAndHandshake(node2);
+                    Socket newer = connectAndHandshake(node2)) {
                 RawPeer.awaitClose(older);
-                newer.getOutputStream().write(RawPeer.bytesOf(HEARTBEAT));
-                Nodes.await("the message", () -> two.received.get() == 1);
+                newer.getOutputStream().write(RawPeer.encode(HEARTBEAT));
+                Nodes.await("the message", () -> node2.received.get() == 1);
             }
         }
 
-        private Socket admitted(Node node) throws IOException {
+        private Socket connectAndHandshake(Node node) throws IOException {
             Socket socket = RawPeer.dial(node.address());
-            socket.getOutputStream().write(RawPeer.bytesOf(RawPeer.hello(1, node.id)));
-            assertThat(read(RawPeer.readHandshake(socket)).refusal()).isEqualTo(HandshakeRefusal.NONE);
+            socket.getOutputStream().write(RawPeer.encode(RawPeer.hello(1, node.id)));
+            assertThat(decodeResponse(RawPeer.readHandshake(socket)).refusal()).isEqualTo(HandshakeRefusal.NONE);
             return socket;
         }
     }
 
-    private static HelloReply read(byte[] bytes) {
+    private static HelloReply decodeResponse(byte[] bytes) {
         List<HelloReply> replies = new ArrayList<>();
         new FrameAssembler(4096)
                 .read(Unpooled.wrappedBuffer(bytes), frame -> replies.add(HandshakeCodec.decodeReply(frame)));

@@ -55,7 +55,8 @@ class LibraryReferenceTest {
     void metrics_page_lists_every_metric() throws IOException {
         StringBuilder table = new StringBuilder(header("Metric", "Kind", "Unit", "Description"));
         for (Metric metric : Metric.values()) {
-            table.append(row(code(metric.name()), lowercase(metric.kind()), lowercase(metric.unit()), metric.help()));
+            table.append(row(
+                    asInlineCode(metric.name()), lowercase(metric.kind()), lowercase(metric.unit()), metric.help()));
         }
         assertPage("metrics.md", Map.of("Metric", table.toString()));
     }
@@ -82,10 +83,10 @@ class LibraryReferenceTest {
         StringBuilder table = new StringBuilder(header("Setting", "Description and default", "Argument"));
         for (Javadoc setter : setters(javadocs(CORE, RaftNode.class), RaftNode.Builder.class)) {
             String argument = setter.parameters().stream()
-                    .map(parameter -> sentence(parameter.group(2)))
+                    .map(parameter -> toSentence(parameter.group(2)))
                     .findFirst()
                     .orElse("None.");
-            table.append(row(code(setter.method()), setter.description(), argument));
+            table.append(row(asInlineCode(setter.method()), setter.description(), argument));
         }
         return table.toString();
     }
@@ -108,9 +109,12 @@ class LibraryReferenceTest {
                         .as("@param %s must end with '; the default is ...'", name)
                         .isTrue();
                 table.append(row(
-                        code(name) + (name.equals(setter.method()) ? "" : " (set with " + code(setter.method()) + ")"),
+                        asInlineCode(name)
+                                + (name.equals(setter.method())
+                                        ? ""
+                                        : " (set with " + asInlineCode(setter.method()) + ")"),
                         statesDefault ? defaultOf(name, value, text.group(2)) : "none",
-                        sentence(statesDefault ? text.group(1) : parameter.group(2)),
+                        toSentence(statesDefault ? text.group(1) : parameter.group(2)),
                         getter.description()));
             }
         }
@@ -156,11 +160,11 @@ class LibraryReferenceTest {
         return DOCUMENTED_METHOD
                 .matcher(source)
                 .results()
-                .map(match -> new Javadoc(match.group(2), markdown(match.group(1))))
+                .map(match -> new Javadoc(match.group(2), toMarkdown(match.group(1))))
                 .toList();
     }
 
-    private static String markdown(String comment) {
+    private static String toMarkdown(String comment) {
         return comment.replaceAll("(?m)^\\s*\\*|<p>", " ")
                 .replaceAll("\\s+", " ")
                 .replaceAll("\\{@(?:code|link) #?([^}]*)}", "`$1`")
@@ -172,7 +176,7 @@ class LibraryReferenceTest {
 
     private record Javadoc(String method, String text) {
         String description() {
-            return sentence(text.replaceFirst(" @(param|return) .*", ""));
+            return toSentence(text.replaceFirst(" @(param|return) .*", ""));
         }
 
         List<MatchResult> parameters() {
@@ -180,7 +184,7 @@ class LibraryReferenceTest {
         }
     }
 
-    private static String sentence(String text) {
+    private static String toSentence(String text) {
         return Character.toUpperCase(text.charAt(0)) + text.substring(1) + (text.endsWith(".") ? "" : ".");
     }
 
@@ -192,7 +196,7 @@ class LibraryReferenceTest {
         return "| " + String.join(" | ", cells) + " |\n";
     }
 
-    private static String code(String name) {
+    private static String asInlineCode(String name) {
         return "`" + name + "`";
     }
 

@@ -34,7 +34,7 @@ class LinkTest {
         for (int i = 0; i < count; i++) {
             // Each message is larger than the last, so the backlog never appears to shrink.
             SnapshotChunk message = new SnapshotChunk(1, 2, 9, 0, ByteBuffer.allocate(bytes + i), 0);
-            link.send(new Outgoing(link, 1, message, Outgoing.sizeOf(message)));
+            link.send(new OutboundMessage(link, 1, message, OutboundMessage.sizeOf(message)));
         }
         channel.runPendingTasks();
 
@@ -53,10 +53,12 @@ class LinkTest {
     @SuppressWarnings("NullAway") // The link never dials, so its current dialler is null.
     private Link attachLink(SlowChannel channel) {
         Nodes.Node receiver = new Nodes.Node(1, new NettyTransport(config));
-        Shared context = new Shared(config, Io.NIO, resolver, new Counters(), new Episodes(), receiver);
+        TransportContext context =
+                new TransportContext(config, IoBackend.NIO, resolver, new Counters(), new LogSuppressor(), receiver);
         Peer peer = new Peer(context, 2, List.of(), channel.eventLoop(), new SendQueue(channel.eventLoop()));
         Link link = peer.link(Lane.ENTRIES);
-        link.onAccepted(null, channel, new HelloReply(HandshakeRefusal.NONE, "", 1, 0, Nodes.CLUSTER, 2, 0, 64 << 20));
+        link.onHandshakeAccepted(
+                null, channel, new HelloReply(HandshakeRefusal.NONE, "", 1, 0, Nodes.CLUSTER, 2, 0, 64 << 20));
         return link;
     }
 

@@ -28,7 +28,7 @@ class LinkedProgramTest {
     Path directory;
 
     @Test
-    void a_program_runs_on_a_java_that_has_nothing_but_what_it_needs() throws Exception {
+    void example_runs_in_minimal_jlink_image() throws Exception {
         String modules = System.getProperty("jdk.module.path");
         Path descriptor = Files.writeString(
                 directory.resolve("module-info.java"), "module counter { requires io.fairlead.raft.netty; }");
@@ -58,10 +58,11 @@ class LinkedProgramTest {
     }
 
     private static void run(String tool, String... arguments) {
-        StringWriter said = new StringWriter();
-        int status =
-                ToolProvider.findFirst(tool).orElseThrow().run(new PrintWriter(said), new PrintWriter(said), arguments);
-        assertThat(status).as("%s says: %s", tool, said).isZero();
+        StringWriter output = new StringWriter();
+        int status = ToolProvider.findFirst(tool)
+                .orElseThrow()
+                .run(new PrintWriter(output), new PrintWriter(output), arguments);
+        assertThat(status).as("%s says: %s", tool, output).isZero();
     }
 
     private static int freePort() throws IOException {

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 /** Tests running consensus loops on the transport's event loops. */
 class LoopWorkerTest {
     private final Nodes nodes = new Nodes();
-    private final Node one = nodes.create(1, Nodes.CLUSTER, "127.0.0.1:0", options -> options);
-    private final List<String> others = new ArrayList<>();
-    private final Workers workers = one.transport.loops(name -> {
-        others.add(name);
+    private final Node node1 = nodes.create(1, Nodes.CLUSTER, "127.0.0.1:0", options -> options);
+    private final List<String> fallbackWorkers = new ArrayList<>();
+    private final Workers workers = node1.transport.loops(name -> {
+        fallbackWorkers.add(name);
         throw new UnsupportedOperationException(name);
     });
 
@@ -31,16 +31,16 @@ class LoopWorkerTest {
     }
 
     @Test
-    void there_are_as_many_as_event_loops() {
+    void workers_beyond_event_loop_count_use_fallback_threads() {
         Worker loop = workers.start("raft-loop-0");
 
         assertThat(loop.isCurrent()).isFalse();
         assertThatThrownBy(() -> workers.start("raft-loop-1")).isInstanceOf(UnsupportedOperationException.class);
-        assertThat(others).containsExactly("raft-loop-1");
+        assertThat(fallbackWorkers).containsExactly("raft-loop-1");
     }
 
     @Test
-    void tasks_run_in_order_before_and_after_the_transport_starts_and_outlive_a_failure() throws Exception {
+    void tasks_run_in_order_across_transport_start_and_task_failure() throws Exception {
         Worker loop = workers.start("raft-loop");
         List<Integer> ran = new ArrayList<>();
         CountDownLatch done = new CountDownLatch(1);
@@ -54,7 +54,7 @@ class LoopWorkerTest {
                 }
             });
         }
-        one.transport.start(one);
+        node1.transport.start(node1);
         loop.schedule(1_000_000, () -> loop.execute(done::countDown));
         done.await();
 
@@ -62,30 +62,30 @@ class LoopWorkerTest {
     }
 
     @Test
-    void a_loop_that_sends_while_the_transport_starts_does_not_hold_it_up() throws InterruptedException {
+    void sending_from_event_loop_does_not_block_transport_start() throws InterruptedException {
         Worker loop = workers.start("raft-loop");
         AtomicBoolean stop = new AtomicBoolean();
         loop.execute(new Runnable() {
             @Override
             public void run() {
-                one.send(new Heartbeat(1, 2, 3, 0, 0, 0));
+                node1.send(new Heartbeat(1, 2, 3, 0, 0, 0));
                 if (!stop.get()) {
                     loop.execute(this);
                 }
             }
         });
 
-        one.transport.start(one);
-        Node two = nodes.start(2);
-        one.knows(two);
+        node1.transport.start(node1);
+        Node node2 = nodes.start(2);
+        node1.addPeer(node2);
 
-        assertThat(two.next()).isEqualTo(new Heartbeat(1, 2, 3, 0, 0, 0));
+        assertThat(node2.awaitMessage()).isEqualTo(new Heartbeat(1, 2, 3, 0, 0, 0));
         stop.set(true);
     }
 
     @Test
-    void nothing_runs_once_it_is_closed() {
-        one.transport.start(one);
+    void closed_worker_runs_no_tasks() {
+        node1.transport.start(node1);
         Worker loop = workers.start("raft-loop");
         AtomicInteger ran = new AtomicInteger();
         loop.execute(ran::incrementAndGet);
@@ -96,7 +96,7 @@ class LoopWorkerTest {
         int before = ran.get();
         loop.execute(ran::incrementAndGet);
         loop.schedule(0, ran::incrementAndGet);
-        one.transport.close();
+        node1.transport.close();
         loop.close();
 
         assertThat(ran.get()).isEqualTo(before);

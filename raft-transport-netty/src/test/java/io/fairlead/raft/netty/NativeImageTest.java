@@ -24,7 +24,7 @@ class NativeImageTest {
      * is slower.
      */
     @Test
-    void the_metadata_names_every_handler_and_nothing_else() throws IOException {
+    void reflection_metadata_lists_exactly_the_channel_handlers() throws IOException {
         List<String> handlers = new ClassFileImporter()
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                         .importPackages("io.fairlead.raft.netty")
@@ -33,10 +33,10 @@ class NativeImageTest {
                         .map(JavaClass::getName)
                         .toList();
 
-        assertThat(named()).containsExactlyInAnyOrderElementsOf(handlers);
+        assertThat(classNamesInMetadata()).containsExactlyInAnyOrderElementsOf(handlers);
     }
 
-    private static List<String> named() throws IOException {
+    private static List<String> classNamesInMetadata() throws IOException {
         try (InputStream in = Objects.requireNonNull(NettyTransport.class.getResourceAsStream(METADATA))) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return Pattern.compile("\"name\": \"(.*)\"")

@@ -39,46 +39,46 @@ class NettyTransportTest {
 
     @ParameterizedTest(name = "native io {0}")
     @ValueSource(booleans = {true, false})
-    void carries_every_kind_of_message(boolean nativeIo) throws InterruptedException {
-        Node one = nodes.start(1, options -> options.nativeIo(nativeIo));
-        Node two = nodes.start(2, options -> options.nativeIo(nativeIo));
-        one.knows(two);
-        one.awaitConnects(2);
+    void every_message_type_is_delivered(boolean nativeIo) throws InterruptedException {
+        Node node1 = nodes.start(1, options -> options.nativeIo(nativeIo));
+        Node node2 = nodes.start(2, options -> options.nativeIo(nativeIo));
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
 
         TreeSet<String> sent = new TreeSet<>();
-        for (RaftMessage message : Samples.fixed()) {
-            sent.add(Samples.textOf(message));
-            one.send(message);
+        for (RaftMessage message : Samples.fixedMessages()) {
+            sent.add(Samples.describe(message));
+            node1.send(message);
         }
 
         TreeSet<String> received = new TreeSet<>();
         for (int i = 0; i < sent.size(); i++) {
-            received.add(Samples.textOf(two.next()));
+            received.add(Samples.describe(node2.awaitMessage()));
         }
         assertThat(received).isEqualTo(sent);
-        Nodes.await("the counters", () -> two.stats().framesReceived() == sent.size());
-        assertThat(one.stats().framesSent()).isEqualTo(sent.size());
-        assertThat(two.stats().accepted()).isEqualTo(3);
-        assertThat(two.stats().bytesReceived()).isGreaterThan(one.stats().bytesSent());
+        Nodes.await("the counters", () -> node2.stats().framesReceived() == sent.size());
+        assertThat(node1.stats().framesSent()).isEqualTo(sent.size());
+        assertThat(node2.stats().accepted()).isEqualTo(3);
+        assertThat(node2.stats().bytesReceived()).isGreaterThan(node1.stats().bytesSent());
     }
 
     @Test
-    void keeps_the_order_of_each_lane() throws InterruptedException {
-        Node one = nodes.start(1);
-        Node two = nodes.start(2);
-        one.knows(two);
-        one.awaitConnects(2);
+    void entries_and_heartbeats_each_arrive_in_order() throws InterruptedException {
+        Node node1 = nodes.start(1);
+        Node node2 = nodes.start(2);
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
         Random random = new Random(7);
         int count = 3000;
         for (int i = 1; i <= count; i++) {
-            one.send(append(1, i, 1 + random.nextInt(i % 100 == 0 ? 200_000 : 500)));
-            one.send(heartbeat(1, 2, i));
+            node1.send(appendEntriesRequest(1, i, 1 + random.nextInt(i % 100 == 0 ? 200_000 : 500)));
+            node1.send(heartbeat(1, 2, i));
         }
 
         long nextEntry = 1;
         long nextHeartbeat = 1;
         for (int i = 0; i < 2 * count; i++) {
-            RaftMessage message = two.next();
+            RaftMessage message = node2.awaitMessage();
             if (message instanceof AppendEntries append) {
                 assertThat(append.entries().get(0).index()).isEqualTo(nextEntry++);
             } else {
@@ -89,44 +89,44 @@ class NettyTransportTest {
 
     @Test
     void messages_queued_together_share_one_flush() throws InterruptedException {
-        Node one = nodes.start(1);
-        Node two = nodes.start(2);
-        one.knows(two);
-        one.awaitConnects(2);
+        Node node1 = nodes.start(1);
+        Node node2 = nodes.start(2);
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
         int count = 1000;
 
         // The event loop cannot drain the queue while it runs this task.
-        one.transport
+        node1.transport
                 .loops(name -> {
                     throw new UnsupportedOperationException(name);
                 })
                 .start("sender")
                 .execute(() -> {
                     for (int term = 1; term <= count; term++) {
-                        one.send(heartbeat(1, 2, term));
+                        node1.send(heartbeat(1, 2, term));
                     }
                 });
 
         for (int term = 1; term <= count; term++) {
-            assertThat(two.next()).isEqualTo(heartbeat(1, 2, term));
+            assertThat(node2.awaitMessage()).isEqualTo(heartbeat(1, 2, term));
         }
-        assertThat(one.stats().flushes()).isEqualTo(1);
+        assertThat(node1.stats().flushes()).isEqualTo(1);
     }
 
     @Test
-    void carries_frames_of_many_megabytes() throws InterruptedException {
-        Node one = nodes.start(1);
-        Node two = nodes.start(2);
-        one.knows(two);
-        one.awaitConnects(2);
+    void large_frames_are_delivered() throws InterruptedException {
+        Node node1 = nodes.start(1);
+        Node node2 = nodes.start(2);
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
         byte[] large = new byte[20 << 20];
         new Random(1).nextBytes(large);
 
-        one.send(append(1, 1, ByteBuffer.wrap(large)));
-        one.send(new SnapshotChunk(1, 2, 9, 0, ByteBuffer.wrap(large), 0));
+        node1.send(appendEntriesRequest(1, 1, ByteBuffer.wrap(large)));
+        node1.send(new SnapshotChunk(1, 2, 9, 0, ByteBuffer.wrap(large), 0));
 
         for (int i = 0; i < 2; i++) {
-            RaftMessage message = two.next();
+            RaftMessage message = node2.awaitMessage();
             ByteBuffer received = message instanceof AppendEntries append
                     ? append.entries().get(0).payload()
                     : ((SnapshotChunk) message).data();
@@ -135,65 +135,65 @@ class NettyTransportTest {
     }
 
     @Test
-    void loses_and_counts_what_it_cannot_send() {
-        Node one = nodes.start(1, options -> options.maxFrameBytes(64 << 10));
-        Node two = nodes.start(2, options -> options.maxFrameBytes(64 << 10));
+    void unsendable_messages_are_dropped_and_counted() {
+        Node node1 = nodes.start(1, options -> options.maxFrameBytes(64 << 10));
+        Node node2 = nodes.start(2, options -> options.maxFrameBytes(64 << 10));
 
-        one.send(heartbeat(1, 2, 1));
-        assertThat(one.stats().dropped(DropCause.UNKNOWN_PEER)).isEqualTo(1);
+        node1.send(heartbeat(1, 2, 1));
+        assertThat(node1.stats().dropped(DropCause.UNKNOWN_PEER)).isEqualTo(1);
 
-        one.knows(two);
-        one.awaitConnects(2);
-        one.send(append(1, 1, 100_000));
-        Nodes.await("the drop", () -> one.stats().dropped(DropCause.TOO_LARGE) == 1);
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
+        node1.send(appendEntriesRequest(1, 1, 100_000));
+        Nodes.await("the drop", () -> node1.stats().dropped(DropCause.TOO_LARGE) == 1);
 
-        one.transport.removePeer(2);
-        one.send(heartbeat(1, 2, 1));
-        assertThat(one.stats().dropped(DropCause.UNKNOWN_PEER)).isEqualTo(2);
+        node1.transport.removePeer(2);
+        node1.send(heartbeat(1, 2, 1));
+        assertThat(node1.stats().dropped(DropCause.UNKNOWN_PEER)).isEqualTo(2);
     }
 
     @Test
-    void lets_out_what_was_sent_before_a_peer_is_removed() throws InterruptedException {
-        Node one = nodes.start(1);
-        Node two = nodes.start(2);
-        one.knows(two);
-        one.awaitConnects(2);
+    void queued_messages_are_sent_before_peer_is_removed() throws InterruptedException {
+        Node node1 = nodes.start(1);
+        Node node2 = nodes.start(2);
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
 
         for (int i = 1; i <= 100; i++) {
-            one.send(heartbeat(1, 2, i));
+            node1.send(heartbeat(1, 2, i));
         }
-        one.transport.removePeer(2);
+        node1.transport.removePeer(2);
 
         for (int i = 1; i <= 100; i++) {
-            assertThat(((Heartbeat) two.next()).term()).isEqualTo(i);
+            assertThat(((Heartbeat) node2.awaitMessage()).term()).isEqualTo(i);
         }
     }
 
     @Test
-    void gives_back_what_it_could_not_send() throws InterruptedException {
-        Node one = nodes.start(1);
-        one.transport.addPeer(2, RawPeer.freeAddress());
-        one.send(heartbeat(1, 2, 3));
-        one.send(heartbeat(1, 9, 4)); // Member 9 has no known address.
+    void unsent_messages_are_reported_to_sender() throws InterruptedException {
+        Node node1 = nodes.start(1);
+        node1.transport.addPeer(2, RawPeer.freeAddress());
+        node1.send(heartbeat(1, 2, 3));
+        node1.send(heartbeat(1, 9, 4)); // Member 9 has no known address.
 
-        assertThat(List.of(one.notSent.take(), one.notSent.take()))
+        assertThat(List.of(node1.notSent.take(), node1.notSent.take()))
                 .containsExactlyInAnyOrder(heartbeat(1, 2, 3), heartbeat(1, 9, 4));
     }
 
     @Test
-    void says_in_one_line_why_it_cannot_listen() {
-        Node one = nodes.start(1);
+    void bind_failure_reports_listen_address() {
+        Node node1 = nodes.start(1);
         NettyTransport second = new NettyTransport(
-                NettyTransportConfig.builder(Nodes.CLUSTER, 2, one.address()).build());
+                NettyTransportConfig.builder(Nodes.CLUSTER, 2, node1.address()).build());
 
-        assertThatThrownBy(() -> second.start(one))
+        assertThatThrownBy(() -> second.start(node1))
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessageContaining("cannot listen for peers on " + one.address());
+                .hasMessageContaining("cannot listen for peers on " + node1.address());
         second.close();
     }
 
     @Test
-    void names_every_problem_of_a_configuration() {
+    void invalid_configuration_reports_all_problems() {
         NettyTransportConfig.Builder wrong = NettyTransportConfig.builder(1, 0, "here")
                 .ioThreads(0)
                 .connectTimeout(Duration.ZERO)
@@ -215,110 +215,111 @@ class NettyTransportTest {
     }
 
     @Nested
-    class A_peer_that_restarts {
+    class RestartedPeer {
         @Test
-        void is_reported_and_then_reached_again() throws InterruptedException {
-            Node one = nodes.start(1);
-            Node two = nodes.start(2);
-            String address = two.address();
-            one.knows(two);
-            one.awaitConnects(2);
+        void restarted_peer_is_reported_unreachable_and_then_reconnected() throws InterruptedException {
+            Node node1 = nodes.start(1);
+            Node node2 = nodes.start(2);
+            String address = node2.address();
+            node1.addPeer(node2);
+            node1.awaitConnects(2);
 
-            two.transport.close();
-            assertThat(one.unreachable.take()).isEqualTo(2L);
-            Nodes.await("both lanes lost", () -> one.stats().connectionsLost() == 2);
-            Node again = nodes.start(2, Nodes.CLUSTER, address, options -> options);
-            one.awaitConnects(4);
-            one.send(heartbeat(1, 2, 3));
+            node2.transport.close();
+            assertThat(node1.unreachable.take()).isEqualTo(2L);
+            Nodes.await("both lanes lost", () -> node1.stats().connectionsLost() == 2);
+            Node restarted = nodes.start(2, Nodes.CLUSTER, address, options -> options);
+            node1.awaitConnects(4);
+            node1.send(heartbeat(1, 2, 3));
 
-            assertThat(again.next()).isEqualTo(heartbeat(1, 2, 3));
+            assertThat(restarted.awaitMessage()).isEqualTo(heartbeat(1, 2, 3));
         }
 
         @Test
-        void is_dialled_at_once_when_it_dials() throws InterruptedException {
-            Node one = nodes.start(1, options -> options.backoff(Duration.ofHours(1), Duration.ofHours(1)));
-            Node two = nodes.start(2);
-            String address = two.address();
-            one.knows(two);
-            one.awaitConnects(2);
-            two.transport.close();
-            Nodes.await("both lanes lost", () -> one.stats().connectionsLost() == 2);
+        void inbound_connection_from_restarted_peer_skips_reconnect_backoff() throws InterruptedException {
+            Node node1 = nodes.start(1, options -> options.backoff(Duration.ofHours(1), Duration.ofHours(1)));
+            Node node2 = nodes.start(2);
+            String address = node2.address();
+            node1.addPeer(node2);
+            node1.awaitConnects(2);
+            node2.transport.close();
+            Nodes.await("both lanes lost", () -> node1.stats().connectionsLost() == 2);
 
-            Node again = nodes.start(2, Nodes.CLUSTER, address, options -> options);
-            again.knows(one);
+            Node restarted = nodes.start(2, Nodes.CLUSTER, address, options -> options);
+            restarted.addPeer(node1);
 
-            one.awaitConnects(4);
-            one.send(heartbeat(1, 2, 3));
-            assertThat(again.next()).isEqualTo(heartbeat(1, 2, 3));
+            node1.awaitConnects(4);
+            node1.send(heartbeat(1, 2, 3));
+            assertThat(restarted.awaitMessage()).isEqualTo(heartbeat(1, 2, 3));
         }
 
         @Test
-        void elsewhere_is_reached_there() throws InterruptedException {
-            Node one = nodes.start(1);
-            Node two = nodes.start(2);
-            one.knows(two);
-            one.awaitConnects(2);
-            two.transport.close();
+        void peer_restarted_at_new_address_is_reached() throws InterruptedException {
+            Node node1 = nodes.start(1);
+            Node node2 = nodes.start(2);
+            node1.addPeer(node2);
+            node1.awaitConnects(2);
+            node2.transport.close();
 
             Node moved = nodes.start(2);
-            one.knows(moved);
+            node1.addPeer(moved);
 
-            one.awaitConnects(4);
-            one.send(heartbeat(1, 2, 3));
-            assertThat(moved.next()).isEqualTo(heartbeat(1, 2, 3));
+            node1.awaitConnects(4);
+            node1.send(heartbeat(1, 2, 3));
+            assertThat(moved.awaitMessage()).isEqualTo(heartbeat(1, 2, 3));
         }
     }
 
     @Nested
-    class A_peer_that_is_not_where_it_is_said_to_be {
+    class WrongPeerAddress {
         @Test
-        void is_found_where_it_says_itself_that_it_is() throws Exception {
-            Node two = nodes.start(2);
-            two.transport.addPeer(1, RawPeer.freeAddress());
+        void wrong_configured_address_falls_back_to_advertised_address() throws Exception {
+            Node node2 = nodes.start(2);
+            node2.transport.addPeer(1, RawPeer.freeAddress());
             String address = RawPeer.freeAddress();
-            Node one = nodes.start(1, Nodes.CLUSTER, address, options -> options.advertisedAddress(address));
-            one.knows(two);
+            Node node1 = nodes.start(1, Nodes.CLUSTER, address, options -> options.advertisedAddress(address));
+            node1.addPeer(node2);
 
-            two.awaitConnects(2);
-            two.send(heartbeat(2, 1, 4));
+            node2.awaitConnects(2);
+            node2.send(heartbeat(2, 1, 4));
 
-            assertThat(one.next()).isEqualTo(heartbeat(2, 1, 4));
+            assertThat(node1.awaitMessage()).isEqualTo(heartbeat(2, 1, 4));
         }
 
         @Test
-        void is_found_where_it_was_said_to_be_before() throws Exception {
-            Node one = nodes.start(1);
-            Node two = nodes.start(2);
-            two.transport.addPeer(1, one.address());
-            two.awaitConnects(2);
+        void wrong_configured_address_falls_back_to_previous_address() throws Exception {
+            Node node1 = nodes.start(1);
+            Node node2 = nodes.start(2);
+            node2.transport.addPeer(1, node1.address());
+            node2.awaitConnects(2);
 
             // Each address change closes both connections. Wait for them to reopen, so that the count is deterministic.
-            two.transport.addPeer(1, RawPeer.freeAddress());
-            two.awaitConnects(4);
-            two.transport.addPeer(1, RawPeer.freeAddress());
-            two.awaitConnects(6);
-            two.send(heartbeat(2, 1, 4));
+            node2.transport.addPeer(1, RawPeer.freeAddress());
+            node2.awaitConnects(4);
+            node2.transport.addPeer(1, RawPeer.freeAddress());
+            node2.awaitConnects(6);
+            node2.send(heartbeat(2, 1, 4));
 
-            assertThat(one.next()).isEqualTo(heartbeat(2, 1, 4));
+            assertThat(node1.awaitMessage()).isEqualTo(heartbeat(2, 1, 4));
         }
     }
 
     @Nested
-    class A_peer_that_nobody_named {
+    class UnconfiguredPeer {
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
-        void is_answered_where_it_says_that_it_is_or_else_where_it_listens(boolean says) throws InterruptedException {
-            Node two = nodes.start(2);
+        void unconfigured_peer_is_reached_at_its_advertised_or_listen_address(boolean advertises)
+                throws InterruptedException {
+            Node node2 = nodes.start(2);
             String address = RawPeer.freeAddress();
-            Node one = nodes.start(
-                    1, Nodes.CLUSTER, address, options -> says ? options.advertisedAddress(address) : options);
-            one.knows(two);
-            one.send(heartbeat(1, 2, 3));
-            two.next();
+            Node node1 = nodes.start(
+                    1, Nodes.CLUSTER, address, options -> advertises ? options.advertisedAddress(address) : options);
+            node1.addPeer(node2);
+            node1.send(heartbeat(1, 2, 3));
+            node2.awaitMessage();
 
-            two.send(heartbeat(2, 1, 4));
+            node2.send(heartbeat(2, 1, 4));
 
-            assertThat(one.next()).isEqualTo(heartbeat(2, 1, 4));
+            assertThat(node1.awaitMessage()).isEqualTo(heartbeat(2, 1, 4));
         }
 
         @ParameterizedTest
@@ -329,49 +330,50 @@ class NettyTransportTest {
             "'[::]:2380', ''",
             "127.0.0.1:0, ''"
         })
-        void is_told_no_address_that_is_none(String listen, String told) {
+        void wildcard_listen_address_is_not_advertised(String listen, String expected) {
             assertThat(NettyTransportConfig.builder(1, 1, listen).build().advertisedAddress())
-                    .isEqualTo(told);
+                    .isEqualTo(expected);
         }
     }
 
     @Nested
-    class A_stalled_peer {
+    class StalledConnection {
         @Test
-        void gets_what_is_urgent_next_to_entries_and_costs_no_more_than_the_bound() throws Exception {
-            try (RawPeer.Stalled stalled = new RawPeer.Stalled(2)) {
-                Node one = nodes.start(
+        void heartbeats_are_delivered_while_entry_buffer_is_full() throws Exception {
+            try (RawPeer.StalledPeer stalled = new RawPeer.StalledPeer(2)) {
+                Node node1 = nodes.start(
                         1, options -> options.bulkBufferBytes(1 << 20).deadPeerTimeout(Duration.ofHours(1)));
-                one.transport.addPeer(2, stalled.address());
-                one.awaitConnects(2);
+                node1.transport.addPeer(2, stalled.address());
+                node1.awaitConnects(2);
 
                 int index = 1;
-                while (one.stats().dropped(DropCause.BUFFER_FULL) == 0) {
-                    one.send(append(1, index++, 100_000));
+                while (node1.stats().dropped(DropCause.BUFFER_FULL) == 0) {
+                    node1.send(appendEntriesRequest(1, index++, 100_000));
                 }
-                one.send(heartbeat(1, 2, 1));
+                node1.send(heartbeat(1, 2, 1));
 
-                int expected = RawPeer.bytesOf(heartbeat(1, 2, 1)).length;
+                int expected = RawPeer.encode(heartbeat(1, 2, 1)).length;
                 Nodes.await("the heartbeat", () -> stalled.urgentBytes() == expected);
-                assertThat(one.unreachable.take()).as("the loss is reported").isEqualTo(2L);
+                assertThat(node1.unreachable.take()).as("the loss is reported").isEqualTo(2L);
             }
         }
 
         @ParameterizedTest(name = "native io {0}")
         @ValueSource(booleans = {true, false})
-        void is_given_up_after_a_while(boolean nativeIo) throws Exception {
-            try (RawPeer.Stalled stalled = new RawPeer.Stalled(2)) {
-                Node one =
+        void stalled_connection_is_closed_after_timeout(boolean nativeIo) throws Exception {
+            try (RawPeer.StalledPeer stalled = new RawPeer.StalledPeer(2)) {
+                Node node1 =
                         nodes.start(1, options -> options.nativeIo(nativeIo).deadPeerTimeout(Duration.ofMillis(300)));
-                one.transport.addPeer(2, stalled.address());
-                one.awaitConnects(2);
+                node1.transport.addPeer(2, stalled.address());
+                node1.awaitConnects(2);
 
                 for (int index = 1; index < 400; index++) {
-                    one.send(append(1, index, 100_000));
+                    node1.send(appendEntriesRequest(1, index, 100_000));
                 }
 
-                Nodes.await("the end of the connection", () -> one.stats().connectionsLost() >= 1);
-                Nodes.await("queued messages to be dropped", () -> one.stats().dropped(DropCause.CONNECTION_LOST) > 0);
+                Nodes.await("the end of the connection", () -> node1.stats().connectionsLost() >= 1);
+                Nodes.await(
+                        "queued messages to be dropped", () -> node1.stats().dropped(DropCause.CONNECTION_LOST) > 0);
             }
         }
     }
@@ -379,51 +381,52 @@ class NettyTransportTest {
     @Tag("extended") // Depends on real time; LinkTest checks the same rule in virtual time.
     @ParameterizedTest(name = "{0} messages of {1} bytes")
     @CsvSource({"300, 100000", "1, 30000000"})
-    void a_slow_peer_is_kept_however_long_it_has_more_waiting_than_it_can_take(int count, int bytes) throws Exception {
-        try (RawPeer.Stalled slow = new RawPeer.Stalled(2, 8_000_000)) {
-            Node one = nodes.start(1, options -> options.deadPeerTimeout(Duration.ofSeconds(1)));
-            one.transport.addPeer(2, slow.address());
-            one.awaitConnects(2);
+    void slow_peer_stays_connected_while_it_makes_progress(int count, int bytes) throws Exception {
+        try (RawPeer.StalledPeer slow = new RawPeer.StalledPeer(2, 8_000_000)) {
+            Node node1 = nodes.start(1, options -> options.deadPeerTimeout(Duration.ofSeconds(1)));
+            node1.transport.addPeer(2, slow.address());
+            node1.awaitConnects(2);
 
             for (int index = 1; index <= count; index++) {
                 // Each message is larger than the last, so the backlog never appears to shrink.
-                one.send(append(1, index, bytes + index));
+                node1.send(appendEntriesRequest(1, index, bytes + index));
             }
 
             Nodes.await(
                     "all data to arrive or the connection to close",
-                    () -> slow.otherBytes() >= (long) count * bytes
-                            || one.stats().connectionsLost() > 0);
-            assertThat(one.stats().connectionsLost()).isZero();
+                    () -> slow.bulkBytes() >= (long) count * bytes
+                            || node1.stats().connectionsLost() > 0);
+            assertThat(node1.stats().connectionsLost()).isZero();
         }
     }
 
     @Test
-    void a_connection_for_snapshots_is_made_on_demand_and_closed_when_idle() throws InterruptedException {
-        Node one = nodes.start(1, options -> options.idleTimeout(Duration.ofMillis(20)));
-        Node two = nodes.start(2);
-        one.knows(two);
-        one.awaitConnects(2);
+    void snapshot_connection_opens_on_demand_and_closes_when_idle() throws InterruptedException {
+        Node node1 = nodes.start(1, options -> options.idleTimeout(Duration.ofMillis(20)));
+        Node node2 = nodes.start(2);
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
         List<RaftMessage> received = new ArrayList<>();
 
         for (int round = 1; round <= 2; round++) {
-            one.send(new SnapshotChunk(1, 2, 9, round, ByteBuffer.wrap(new byte[10]), 0));
-            received.add(two.next());
-            one.awaitConnects(2 + round);
+            node1.send(new SnapshotChunk(1, 2, 9, round, ByteBuffer.wrap(new byte[10]), 0));
+            received.add(node2.awaitMessage());
+            node1.awaitConnects(2 + round);
             Nodes.await(
                     "both sides to close it",
-                    () -> one.transport.stats().connectionsLost() == 0 && two.transport.openInboundConnections() == 2);
+                    () -> node1.transport.stats().connectionsLost() == 0
+                            && node2.transport.openInboundConnections() == 2);
         }
 
         assertThat(received).hasSize(2);
-        assertThat(one.unreachable).isEmpty();
+        assertThat(node1.unreachable).isEmpty();
     }
 
-    private static AppendEntries append(long term, long index, int bytes) {
-        return append(term, index, ByteBuffer.wrap(new byte[bytes]));
+    private static AppendEntries appendEntriesRequest(long term, long index, int bytes) {
+        return appendEntriesRequest(term, index, ByteBuffer.wrap(new byte[bytes]));
     }
 
-    private static AppendEntries append(long term, long index, ByteBuffer payload) {
+    private static AppendEntries appendEntriesRequest(long term, long index, ByteBuffer payload) {
         Entry entry = Entry.proposal(EntryKind.COMMAND, 1, index, payload).stamp(term, index);
         return new AppendEntries(
                 1, 2, term, index == 1 ? EntryId.ZERO : new EntryId(term, index - 1), 0, 0, 0, List.of(entry));

@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
  */
 final class Nodes implements AutoCloseable {
     static final long CLUSTER = 0xC1;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final List<Node> nodes = new ArrayList<>();
 
@@ -58,8 +58,8 @@ final class Nodes implements AutoCloseable {
             transport.send(1, message);
         }
 
-        RaftMessage next() throws InterruptedException {
-            RaftMessage message = messages.poll(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+        RaftMessage awaitMessage() throws InterruptedException {
+            RaftMessage message = messages.poll(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
             assertThat(message).as("a message for member " + id).isNotNull();
             return message;
         }
@@ -72,7 +72,7 @@ final class Nodes implements AutoCloseable {
             return transport.boundAddress();
         }
 
-        void knows(Node other) {
+        void addPeer(Node other) {
             transport.addPeer(other.id, other.address());
         }
 
@@ -109,10 +109,12 @@ final class Nodes implements AutoCloseable {
         return node;
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+    static void await(String description, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - deadline).as("waiting for " + what).isNegative();
+            assertThat(System.nanoTime() - deadline)
+                    .as("waiting for " + description)
+                    .isNegative();
             LockSupport.parkNanos(1_000_000);
         }
     }

@@ -43,13 +43,13 @@ final class RawPeer {
         return new Hello(1, 1, 0, Nodes.CLUSTER, from, 0, to, 0, "");
     }
 
-    static byte[] bytesOf(Hello hello) {
+    static byte[] encode(Hello hello) {
         ByteBuf bytes = Unpooled.buffer();
         HandshakeCodec.encode(hello, bytes);
         return ByteBufUtil.getBytes(bytes);
     }
 
-    static byte[] bytesOf(RaftMessage message) {
+    static byte[] encode(RaftMessage message) {
         ByteBuf bytes = Unpooled.buffer();
         new MessageEncoder().encode(1, message, Integer.MAX_VALUE, bytes);
         return ByteBufUtil.getBytes(bytes);
@@ -90,29 +90,29 @@ final class RawPeer {
      * A peer with small receive buffers that accepts every handshake. It reads the urgent lane normally, and the other
      * lanes slowly or not at all.
      */
-    static final class Stalled implements AutoCloseable {
+    static final class StalledPeer implements AutoCloseable {
         private final long memberId;
         private final ServerSocket server = new ServerSocket();
         private final List<Socket> sockets = new CopyOnWriteArrayList<>();
         private final AtomicLong urgentBytes = new AtomicLong();
 
-        private final AtomicLong otherBytes = new AtomicLong();
+        private final AtomicLong bulkBytes = new AtomicLong();
         private final int bytesPerSecond;
 
-        Stalled(long memberId) throws IOException {
+        StalledPeer(long memberId) throws IOException {
             this(memberId, 0);
         }
 
-        Stalled(long memberId, int bytesPerSecond) throws IOException {
+        StalledPeer(long memberId, int bytesPerSecond) throws IOException {
             this.memberId = memberId;
             this.bytesPerSecond = bytesPerSecond;
             server.setReceiveBufferSize(bytesPerSecond == 0 ? 4096 : 256 << 10);
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            run(() -> {
+            runInBackground(() -> {
                 while (true) {
                     Socket socket = server.accept();
                     sockets.add(socket);
-                    run(() -> serve(socket));
+                    runInBackground(() -> serve(socket));
                 }
             });
         }
@@ -137,23 +137,23 @@ final class RawPeer {
         }
 
         private void readSlowly(InputStream in) throws IOException {
-            byte[] some = new byte[64 << 10];
-            for (int read = in.read(some); read >= 0; read = in.read(some)) {
-                otherBytes.addAndGet(read);
+            byte[] buffer = new byte[64 << 10];
+            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                bulkBytes.addAndGet(read);
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(read) / bytesPerSecond);
             }
         }
 
         /** Returns the number of bytes received on the entry and snapshot connections. */
-        long otherBytes() {
-            return otherBytes.get();
+        long bulkBytes() {
+            return bulkBytes.get();
         }
 
         private interface Work {
             void run() throws IOException;
         }
 
-        private static void run(Work work) {
+        private static void runInBackground(Work work) {
             Thread thread = new Thread(
                     () -> {
                         try {

@@ -23,84 +23,93 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests mutual TLS between members. */
 class TlsTest {
     @Test
-    void members_of_one_authority_talk_and_others_do_not(@TempDir Path directory) throws Exception {
-        Certificates ours = Certificates.authority(directory, "authority");
-        ours.sign("local", builder -> builder.addSanIpAddress("127.0.0.1"));
-        ours.sign("elsewhere", builder -> builder.addSanDnsName("elsewhere.example"));
-        Certificates theirs = Certificates.authority(directory, "stranger");
-        theirs.sign("intruder", builder -> builder.addSanIpAddress("127.0.0.1"));
-        Tls local = tls(ours, "local", true);
+    void only_members_with_trusted_certificates_can_connect(@TempDir Path directory) throws Exception {
+        Certificates trustedCa = Certificates.createAuthority(directory, "authority");
+        trustedCa.issueCertificate("local", builder -> builder.addSanIpAddress("127.0.0.1"));
+        trustedCa.issueCertificate("elsewhere", builder -> builder.addSanDnsName("elsewhere.example"));
+        Certificates untrustedCa = Certificates.createAuthority(directory, "stranger");
+        untrustedCa.issueCertificate("intruder", builder -> builder.addSanIpAddress("127.0.0.1"));
+        Tls local = tls(trustedCa, "local", true);
         try (Nodes nodes = new Nodes()) {
-            Node one = nodes.start(1, options -> options.tls(local));
-            Node two = nodes.start(2, options -> options.tls(local));
+            Node node1 = nodes.start(1, options -> options.tls(local));
+            Node node2 = nodes.start(2, options -> options.tls(local));
 
-            assertEveryMessageArrives(one, two);
-            assertStrangersAreKeptOut(nodes, two, theirs, ours);
-            assertHostNamesCount(nodes, one, ours);
+            assertEveryMessageArrives(node1, node2);
+            assertUntrustedPeersAreRejected(nodes, node2, untrustedCa, trustedCa);
+            assertHostNamesAreVerified(nodes, node1, trustedCa);
         }
     }
 
-    private static void assertEveryMessageArrives(Node one, Node two) throws InterruptedException {
-        one.knows(two);
-        one.awaitConnects(2);
+    private static void assertEveryMessageArrives(Node node1, Node node2) throws InterruptedException {
+        node1.addPeer(node2);
+        node1.awaitConnects(2);
         TreeSet<String> sent = new TreeSet<>();
         Random random = new Random(5);
         for (int i = 0; i < 500; i++) {
-            RaftMessage message = i < 17 ? Samples.fixed().get(i) : Samples.random(random);
-            sent.add(Samples.textOf(message));
-            one.send(message);
+            RaftMessage message = i < 17 ? Samples.fixedMessages().get(i) : Samples.randomMessage(random);
+            sent.add(Samples.describe(message));
+            node1.send(message);
         }
 
         TreeSet<String> received = new TreeSet<>();
         for (int i = 0; i < 500; i++) {
-            received.add(Samples.textOf(two.next()));
+            received.add(Samples.describe(node2.awaitMessage()));
         }
         assertThat(received).isEqualTo(sent);
     }
 
-    private static void assertStrangersAreKeptOut(Nodes nodes, Node two, Certificates theirs, Certificates ours)
-            throws Exception {
-        Tls intruder = Tls.ofPem(theirs.pem("intruder"), theirs.key("intruder"), ours.trusted(), true);
-        Node three = nodes.start(3, options -> options.tls(intruder));
-        Node four = nodes.start(4);
-        long accepted = two.stats().accepted();
-        long malformed = two.stats().malformedFrames();
+    private static void assertUntrustedPeersAreRejected(
+            Nodes nodes, Node node2, Certificates untrustedCa, Certificates trustedCa) throws Exception {
+        Tls intruder = Tls.ofPem(
+                untrustedCa.certificateFile("intruder"),
+                untrustedCa.keyFile("intruder"),
+                trustedCa.caCertificateFile(),
+                true);
+        Node node3 = nodes.start(3, options -> options.tls(intruder));
+        Node node4 = nodes.start(4);
+        long accepted = node2.stats().accepted();
+        long malformed = node2.stats().malformedFrames();
 
-        three.knows(two);
-        four.knows(two);
+        node3.addPeer(node2);
+        node4.addPeer(node2);
 
         Nodes.await(
                 "the intruder to be turned away",
-                () -> three.stats().connectFailures() + three.stats().connectionsLost() >= 2);
-        Nodes.await("the one without TLS to be turned away", () -> four.stats().connectFailures() >= 2);
-        Nodes.await("both to be counted", () -> two.stats().malformedFrames() >= malformed + 2);
-        try (Socket socket = RawPeer.dial(two.address())) {
-            socket.getOutputStream().write(RawPeer.bytesOf(RawPeer.hello(1, 2)));
+                () -> node3.stats().connectFailures() + node3.stats().connectionsLost() >= 2);
+        Nodes.await("the one without TLS to be turned away", () -> node4.stats().connectFailures() >= 2);
+        Nodes.await("both to be counted", () -> node2.stats().malformedFrames() >= malformed + 2);
+        try (Socket socket = RawPeer.dial(node2.address())) {
+            socket.getOutputStream().write(RawPeer.encode(RawPeer.hello(1, 2)));
             RawPeer.awaitClose(socket);
         }
-        assertThat(two.stats().accepted()).isEqualTo(accepted);
+        assertThat(node2.stats().accepted()).isEqualTo(accepted);
     }
 
-    private static void assertHostNamesCount(Nodes nodes, Node one, Certificates ours) throws InterruptedException {
-        Tls elsewhere = tls(ours, "elsewhere", false);
-        Node five = nodes.start(5, options -> options.tls(elsewhere));
-        long failures = one.stats().connectFailures();
-        long connects = one.stats().connects();
+    private static void assertHostNamesAreVerified(Nodes nodes, Node node1, Certificates trustedCa)
+            throws InterruptedException {
+        Tls elsewhere = tls(trustedCa, "elsewhere", false);
+        Node node5 = nodes.start(5, options -> options.tls(elsewhere));
+        long failures = node1.stats().connectFailures();
+        long connects = node1.stats().connects();
 
-        one.knows(five);
-        five.knows(one);
+        node1.addPeer(node5);
+        node5.addPeer(node1);
 
         Nodes.await(
                 "a certificate for another host to be refused",
-                () -> one.stats().connectFailures() >= failures + 2);
-        assertThat(one.stats().connects()).isEqualTo(connects);
-        five.awaitConnects(2);
-        five.send(new Heartbeat(5, 1, 1, 1, 1, 1));
-        assertThat(one.next()).isEqualTo(new Heartbeat(5, 1, 1, 1, 1, 1));
+                () -> node1.stats().connectFailures() >= failures + 2);
+        assertThat(node1.stats().connects()).isEqualTo(connects);
+        node5.awaitConnects(2);
+        node5.send(new Heartbeat(5, 1, 1, 1, 1, 1));
+        assertThat(node1.awaitMessage()).isEqualTo(new Heartbeat(5, 1, 1, 1, 1, 1));
     }
 
     private static Tls tls(Certificates authority, String member, boolean checkHostNames) {
-        return Tls.ofPem(authority.pem(member), authority.key(member), authority.trusted(), checkHostNames);
+        return Tls.ofPem(
+                authority.certificateFile(member),
+                authority.keyFile(member),
+                authority.caCertificateFile(),
+                checkHostNames);
     }
 
     @ParameterizedTest
@@ -112,7 +121,7 @@ class TlsTest {
                 "Empty client certificate chain   | false | did not present the required certificate",
                 "whatever else                    | false | whatever else",
             })
-    void a_failed_handshake_is_explained(String message, boolean isRefusal, String explanation) {
+    void failed_handshake_is_explained(String message, boolean isRefusal, String explanation) {
         Throwable failure = new DecoderException(new SSLHandshakeException(message));
 
         assertThat(Tls.explain(failure)).contains(explanation);
@@ -121,7 +130,7 @@ class TlsTest {
     }
 
     @Test
-    void files_that_cannot_be_used_are_named(@TempDir Path directory) {
+    void unreadable_tls_files_are_reported(@TempDir Path directory) {
         Path missing = directory.resolve("missing.pem");
 
         assertThatThrownBy(() -> Tls.ofPem(missing, missing, missing, true))

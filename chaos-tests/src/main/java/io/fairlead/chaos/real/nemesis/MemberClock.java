@@ -29,7 +29,7 @@ final class MemberClock {
      * The delay before a new clock setting takes effect, so that no thread applies the old setting to a time after the
      * switch.
      */
-    private static final long NOTICE_NANOS = 100_000_000;
+    private static final long ACTIVATION_DELAY_NANOS = 100_000_000;
 
     private final LongBuffer file;
     private int newest;
@@ -46,7 +46,7 @@ final class MemberClock {
      *
      * @throws IOException with the compiler's output if compilation fails
      */
-    static Path library(Path directory) throws IOException, InterruptedException {
+    static Path compileLibrary(Path directory) throws IOException, InterruptedException {
         Files.createDirectories(directory);
         Path source = directory.resolve("clock.c");
         Path library = directory.resolve("clock.so");
@@ -58,13 +58,13 @@ final class MemberClock {
     }
 
     /**
-     * Preloads the clock library from the member's next start. The clocks are accurate until {@link #set} is called.
+     * Preloads the clock library from the member's next start. The clocks are accurate until {@link #setSkew} is called.
      */
-    static MemberClock of(Member member, Path library) throws IOException {
-        Path path = member.log().resolveSibling(member + ".clock");
+    static MemberClock install(Member member, Path library) throws IOException {
+        Path path = member.logFile().resolveSibling(member + ".clock");
         try (FileChannel channel =
                 FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            member.hasEnvironment(Map.of("LD_PRELOAD", library.toString(), "MEMBER_CLOCK", path.toString()));
+            member.addEnvironment(Map.of("LD_PRELOAD", library.toString(), "MEMBER_CLOCK", path.toString()));
             return new MemberClock(channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES)
                     .order(ByteOrder.nativeOrder())
                     .asLongBuffer());
@@ -74,19 +74,19 @@ final class MemberClock {
     /**
      * Sets the offset of the wall clock and the drift of both clocks. The monotonic clock keeps its accumulated drift.
      *
-     * @param wrong how far the wall clock is ahead of the true time
-     * @param faster the drift, in parts per thousand
+     * @param offset how far the wall clock is ahead of the true time
+     * @param driftPermille the drift, in parts per thousand
      */
-    void set(Duration wrong, int faster) {
+    void setSkew(Duration offset, int driftPermille) {
         // On Linux, nanoTime reads the same monotonic clock as the C library.
-        long moment = System.nanoTime() + NOTICE_NANOS;
-        ahead += (moment - since) * permille / PERMILLE;
-        since = moment;
+        long effectiveAt = System.nanoTime() + ACTIVATION_DELAY_NANOS;
+        ahead += (effectiveAt - since) * permille / PERMILLE;
+        since = effectiveAt;
         newest++;
-        long[] setting = {since, ahead, permille, faster, wrong.toNanos() - ahead};
+        long[] setting = {since, ahead, permille, driftPermille, offset.toNanos() - ahead};
         file.put(1 + newest % SETTINGS * LONGS_OF_SETTING, setting);
         VarHandle.releaseFence();
         file.put(0, newest);
-        permille = faster;
+        permille = driftPermille;
     }
 }

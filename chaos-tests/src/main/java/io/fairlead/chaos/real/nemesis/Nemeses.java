@@ -7,51 +7,51 @@ import java.util.function.Supplier;
 /** The faults that {@code --nemesis} can select. */
 public enum Nemeses {
     /** Kills the leader, one member, a majority or all members with SIGKILL. */
-    KILL(() -> new Kill(Victims.ANY)),
+    KILL(() -> new KillNemesis(TargetSelector.ANY)),
     /** Kills the leader with SIGKILL. */
-    KILL_LEADER(() -> new Kill(Victims.LEADER)),
+    KILL_LEADER(() -> new KillNemesis(TargetSelector.LEADER)),
     /** Suspends the leader, one member, a majority or all members with SIGSTOP. */
-    PAUSE(() -> new Pause(Victims.ANY)),
+    PAUSE(() -> new PauseNemesis(TargetSelector.ANY)),
     /** Partitions the network in a randomly chosen topology. */
-    PARTITION(() -> new Partition(Shape.values())),
+    PARTITION(() -> new PartitionNemesis(PartitionTopology.values())),
     /** Isolates one member, usually the leader. */
-    PARTITION_ONE(() -> new Partition(Shape.ALONE)),
+    PARTITION_ONE(() -> new PartitionNemesis(PartitionTopology.ISOLATED)),
     /** Separates a minority from the majority. */
-    PARTITION_HALVES(() -> new Partition(Shape.HALVES)),
+    PARTITION_HALVES(() -> new PartitionNemesis(PartitionTopology.HALVES)),
     /** Lets one member only receive, or only send. */
-    PARTITION_ONE_WAY(() -> new Partition(Shape.MUTE, Shape.DEAF)),
+    PARTITION_ONE_WAY(() -> new PartitionNemesis(PartitionTopology.RECEIVE_ONLY, PartitionTopology.SEND_ONLY)),
     /** Splits the cluster into two halves, with one member connected to both. */
-    PARTITION_BRIDGE(() -> new Partition(Shape.BRIDGE)),
+    PARTITION_BRIDGE(() -> new PartitionNemesis(PartitionTopology.BRIDGE)),
     /** Connects each member only to its two neighbors in a ring. */
-    PARTITION_RING(() -> new Partition(Shape.RING)),
+    PARTITION_RING(() -> new PartitionNemesis(PartitionTopology.RING)),
     /** Adds delay, jitter and packet loss between members. */
-    BAD_NETWORK(BadNetwork::new),
+    BAD_NETWORK(BadNetworkNemesis::new),
     /** Transfers leadership to another member. */
-    TRANSFER(Transfer::new),
+    TRANSFER(TransferNemesis::new),
     /** Compacts old revisions and defragments the store. */
-    COMPACT(Compaction::new),
+    COMPACT(CompactionNemesis::new),
     /** Performs a rolling restart. */
-    RESTART(() -> new Restart(false)),
+    RESTART(() -> new RestartNemesis(false)),
     /** Performs a rolling upgrade to a newer build. */
-    UPGRADE(() -> new Restart(true)),
+    UPGRADE(() -> new RestartNemesis(true)),
     /** A member loses its disk, and is replaced. */
-    REPLACE(Replacement::new),
+    REPLACE(ReplacementNemesis::new),
     /** Flips bits in one of a member's files, or truncates it. */
-    DAMAGE(Damage::new),
+    DAMAGE(CorruptionNemesis::new),
     /** Saves a backup and restores it into a new cluster. */
-    RESTORE(Restoration::new),
+    RESTORE(RestoreNemesis::new),
     /** Simulates a power failure, in which members lose their unsynced data. */
-    POWER_LOSS(PowerLoss::new),
+    POWER_LOSS(PowerLossNemesis::new),
     /** Fills the disks of members. */
-    FULL_DISK(FullDisk::new),
+    FULL_DISK(FullDiskNemesis::new),
     /** Delays every disk sync by 200 ms. */
-    SLOW_DISK(() -> new Syscalls("slows the disks", "fsync,fdatasync:delay_enter=200000", false)),
+    SLOW_DISK(() -> new SyscallNemesis("slows the disks", "fsync,fdatasync:delay_enter=200000", false)),
     /** Makes a disk sync fail with an I/O error. */
-    FAILING_SYNC(() -> new Syscalls("fails a sync", "fsync,fdatasync:error=EIO:when=1", true)),
+    FAILING_SYNC(() -> new SyscallNemesis("fails a sync", "fsync,fdatasync:error=EIO:when=1", true)),
     /** Shifts the clocks of members, or changes their speed. */
-    CLOCK(Clocks::new),
+    CLOCK(ClockNemesis::new),
     /** Injects no fault. */
-    NONE(NoFault::new);
+    NONE(NoFaultNemesis::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // The supplier is stateless.
     private final Supplier<Nemesis> nemesis;

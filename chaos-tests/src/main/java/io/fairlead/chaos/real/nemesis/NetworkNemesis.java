@@ -17,11 +17,11 @@ abstract class NetworkNemesis implements Nemesis {
     }
 
     @Override
-    public final String strike(Cluster cluster, RandomGenerator random) throws Exception {
-        return strike(cluster, cluster.network().orElseThrow(), random);
+    public final String inject(Cluster cluster, RandomGenerator random) throws Exception {
+        return inject(cluster, cluster.network().orElseThrow(), random);
     }
 
-    abstract String strike(Cluster cluster, Network network, RandomGenerator random) throws Exception;
+    abstract String inject(Cluster cluster, Network network, RandomGenerator random) throws Exception;
 
     @Override
     public final void heal(Cluster cluster) {

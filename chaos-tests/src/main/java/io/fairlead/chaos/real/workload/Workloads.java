@@ -9,47 +9,47 @@ import java.util.function.Supplier;
 /** The workloads that {@code --workload} can select. */
 public enum Workloads {
     /** Single keys, read and written through jetcd. */
-    REGISTER(Register::new),
+    REGISTER(RegisterWorkload::new),
     /** Transactions that append to lists, through jetcd. */
-    APPEND(Append::new),
+    APPEND(AppendWorkload::new),
     /** Keys below prefixes, added and listed in JSON over HTTP. */
-    SET(Sets::new),
+    SET(SetWorkload::new),
     /** Transfers money between accounts through jetcd. */
-    BANK(Bank::new),
+    BANK(BankWorkload::new),
     /** Acquires locks and writes the protected keys through jetcd. */
-    LOCK(Locks::new),
+    LOCK(LockWorkload::new),
     /** Campaigns in elections and proclaims values through jetcd. */
-    ELECTION(Elections::new),
+    ELECTION(ElectionWorkload::new),
     /** Writes keys through jetcd and watches them through the JSON gateway. */
-    WATCH(Watches::new),
+    WATCH(WatchWorkload::new),
     /** Grants, renews and revokes leases through the JSON gateway. */
-    LEASE(LeaseTerms::new),
+    LEASE(LeaseWorkload::new),
     /** Registers instances through the Eureka API. */
-    REGISTRATION(Registrations::new),
+    REGISTRATION(EurekaRegistrationWorkload::new),
     /** Reads and writes documents in the config center. */
-    CONFIGURATION(Documents::new),
+    CONFIGURATION(ConfigurationWorkload::new),
     /** Adds and removes learners. */
-    MEMBERS(Learners::new),
+    MEMBERS(MembershipWorkload::new),
     /** Grants and revokes the roles of users. */
-    ROLES(Roles::new),
+    ROLES(RoleWorkload::new),
     /** Sessions, ephemeral nodes and watches, through ZooKeeper's client. */
-    ZNODES(Znodes::new),
+    ZNODES(ZnodeWorkload::new),
     /** Instances that use the registry's own API. */
-    NATIVE_REGISTRATION(NativeRegistrations::new),
+    NATIVE_REGISTRATION(NativeRegistrationWorkload::new),
     /** Instances that use Nacos' HTTP API. */
-    NACOS_REGISTRATION(NacosRegistrations::new),
+    NACOS_REGISTRATION(NacosRegistrationWorkload::new),
     /** Instances of Nacos' Java client. */
-    NACOS_CLIENT_REGISTRATION(NacosClientRegistrations::new),
+    NACOS_CLIENT_REGISTRATION(NacosClientRegistrationWorkload::new),
     /** Instances that are znodes, as with Curator. */
-    ZOOKEEPER_REGISTRATION(ZooKeeperRegistrations::new),
+    ZOOKEEPER_REGISTRATION(ZooKeeperRegistrationWorkload::new),
     /** Instances that use Consul's agent API. */
-    CONSUL_REGISTRATION(ConsulRegistrations::new),
+    CONSUL_REGISTRATION(ConsulRegistrationWorkload::new),
     /** Acquires Consul locks and writes the protected keys. */
-    CONSUL_LOCK(ConsulLocks::new),
+    CONSUL_LOCK(ConsulLockWorkload::new),
     /** Writes through every member to measure the length of outages. */
-    AVAILABILITY(Availability::new),
+    AVAILABILITY(AvailabilityWorkload::new),
     /** Deployments, publications and znode writes at a high rate, without faults. */
-    CHURN(Churn::new);
+    CHURN(ChurnWorkload::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // The supplier is stateless.
     private final Supplier<Workload> workload;
@@ -59,7 +59,7 @@ public enum Workloads {
     }
 
     /** Returns the workloads that can run while faults are injected. */
-    public static Set<Workloads> forFaults() {
+    public static Set<Workloads> faultTolerantWorkloads() {
         return EnumSet.complementOf(EnumSet.of(CHURN));
     }
 

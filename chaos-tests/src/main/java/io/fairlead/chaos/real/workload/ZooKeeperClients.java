@@ -1,8 +1,8 @@
 package io.fairlead.chaos.real.workload;
 
+import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.Member;
-import io.fairlead.chaos.real.Session;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -22,20 +22,20 @@ final class ZooKeeperClients {
     private ZooKeeperClients() {}
 
     /** Makes the members serve ZooKeeper from their next start on, and returns the connect string. */
-    static String servers(Cluster cluster) {
-        return cluster.members().stream().map(Member::serveZooKeeper).collect(Collectors.joining(","));
+    static String enableZooKeeperPorts(Cluster cluster) {
+        return cluster.members().stream().map(Member::enableZooKeeperPort).collect(Collectors.joining(","));
     }
 
-    static ZooKeeper connect(Session session, Watcher watcher) throws IOException {
+    static ZooKeeper connect(ClientSession session, Watcher watcher) throws IOException {
         ZKClientConfig config = new ZKClientConfig();
-        session.home().tls().ifPresent(tls -> {
+        session.assignedMember().tls().ifPresent(tls -> {
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
             config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
             config.setProperty(
                     "zookeeper.ssl.trustStore.location", tls.certificate().toString());
             config.setProperty("zookeeper.ssl.trustStore.type", "PEM");
         });
-        ZooKeeper client = new ZooKeeper(servers(session.cluster()), TIMEOUT_MILLIS, watcher, config);
+        ZooKeeper client = new ZooKeeper(enableZooKeeperPorts(session.cluster()), TIMEOUT_MILLIS, watcher, config);
         String user = session.cluster().user();
         if (!user.isEmpty()) {
             client.addAuthInfo("digest", (user + ":" + user).getBytes(StandardCharsets.UTF_8));

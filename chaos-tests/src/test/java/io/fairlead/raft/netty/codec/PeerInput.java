@@ -51,27 +51,29 @@ public final class PeerInput {
         return List.of(
                 new Decoder(
                         "peer: hello",
-                        List.of(body(out -> HandshakeCodec.encode(
+                        List.of(encodeBody(out -> HandshakeCodec.encode(
                                 new Hello(1, 1, 3, 0xC1, 0xA, 0xF00D, 0xB, 2, "10.0.0.1:2380"), out))),
                         MalformedFrameException.class,
-                        body -> body(out -> HandshakeCodec.encode(first(body, HandshakeCodec::decodeHello), out))),
+                        body -> encodeBody(
+                                out -> HandshakeCodec.encode(decodeFrame(body, HandshakeCodec::decodeHello), out))),
                 new Decoder(
                         "peer: hello response",
-                        List.of(body(out -> HandshakeCodec.encode(
+                        List.of(encodeBody(out -> HandshakeCodec.encode(
                                 new HelloReply(HandshakeRefusal.VERSION, "too old", 1, 0, 0xC1, 0xB, 7, 1 << 20),
                                 out))),
                         MalformedFrameException.class,
-                        body -> body(out -> HandshakeCodec.encode(first(body, HandshakeCodec::decodeReply), out))),
+                        body -> encodeBody(
+                                out -> HandshakeCodec.encode(decodeFrame(body, HandshakeCodec::decodeReply), out))),
                 new Decoder(
                         "peer: messages",
-                        messages().stream().map(PeerInput::encoded).toList(),
+                        sampleMessages().stream().map(PeerInput::encode).toList(),
                         MalformedFrameException.class,
-                        PeerInput::reread),
+                        PeerInput::roundTrip),
                 new Decoder(
                         "peer: any bytes",
-                        messages().stream()
-                                .map(PeerInput::encoded)
-                                .map(body -> ByteBufUtil.getBytes(framed(body, payloadBytes(body))))
+                        sampleMessages().stream()
+                                .map(PeerInput::encode)
+                                .map(body -> ByteBufUtil.getBytes(wrapInFrame(body, payloadBytes(body))))
                                 .toList(),
                         MalformedFrameException.class,
                         bytes -> {
@@ -81,7 +83,7 @@ public final class PeerInput {
                         }));
     }
 
-    private static List<RaftMessage> messages() {
+    private static List<RaftMessage> sampleMessages() {
         Configuration configuration = Configuration.ofVoters(List.of(Member.of(1, "a:1"), Member.of(2, "b:2")));
         EntryId last = new EntryId(7, 1234);
         List<Entry> entries = List.of(entry("put").stamp(6, 41), entry("delete").stamp(7, 42));
@@ -116,32 +118,32 @@ public final class PeerInput {
     }
 
     /** Encodes a frame, and returns it without the leading magic number, length and checksum. */
-    private static byte[] body(Consumer<ByteBuf> encoding) {
+    private static byte[] encodeBody(Consumer<ByteBuf> encoding) {
         ByteBuf frame = Unpooled.buffer();
         encoding.accept(frame);
         return ByteBufUtil.getBytes(frame.skipBytes(Integer.BYTES + Wire.HEADER_BYTES));
     }
 
-    private static byte[] encoded(RaftMessage message) {
-        return encoded(GROUP, message);
+    private static byte[] encode(RaftMessage message) {
+        return encode(GROUP, message);
     }
 
-    private static byte[] encoded(long group, RaftMessage message) {
+    private static byte[] encode(long group, RaftMessage message) {
         ByteBuf frame = Unpooled.buffer();
         new MessageEncoder().encode(group, message, Integer.MAX_VALUE, frame);
         return ByteBufUtil.getBytes(frame.skipBytes(Wire.HEADER_BYTES));
     }
 
-    private static byte @Nullable [] reread(byte[] body) {
+    private static byte @Nullable [] roundTrip(byte[] body) {
         MessageDecoder decoder = new MessageDecoder(1, 2);
-        RaftMessage message = first(body, decoder::decode);
-        return message == null ? null : encoded(decoder.group(), message);
+        RaftMessage message = decodeFrame(body, decoder::decode);
+        return message == null ? null : encode(decoder.group(), message);
     }
 
-    private static <T> T first(byte[] body, Function<Frame, T> decoding) {
+    private static <T> T decodeFrame(byte[] body, Function<Frame, T> decoding) {
         Object[] decoded = new Object[1];
         new FrameAssembler(MAX_FRAME_BYTES)
-                .read(framed(body, payloadBytes(body)), frame -> decoded[0] = decoding.apply(frame));
+                .read(wrapInFrame(body, payloadBytes(body)), frame -> decoded[0] = decoding.apply(frame));
         @SuppressWarnings("unchecked") // The array holds the decoded value of the only frame.
         T result = (T) decoded[0];
         return result;
@@ -151,7 +153,7 @@ public final class PeerInput {
      * Wraps a body in a frame. The frame's checksum excludes entries and snapshot chunks, which have their own
      * checksums.
      */
-    private static ByteBuf framed(byte[] body, int payloadBytes) {
+    private static ByteBuf wrapInFrame(byte[] body, int payloadBytes) {
         CRC32C crc = new CRC32C();
         crc.update(body, 0, body.length - payloadBytes);
         return Unpooled.buffer()

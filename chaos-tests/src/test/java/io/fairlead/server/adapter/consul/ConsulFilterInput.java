@@ -17,7 +17,7 @@ public final class ConsulFilterInput {
         return List.of(
                 FuzzedMember.ofText(
                         "consul: filtered lookups",
-                        (member, input) -> member.http(
+                        (member, input) -> member.sendHttp(
                                 "GET",
                                 "/v1/health/service/web",
                                 Map.of(),

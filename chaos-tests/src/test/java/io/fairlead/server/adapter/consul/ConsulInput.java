@@ -19,19 +19,20 @@ public final class ConsulInput {
                 Decoder.ofText(
                         "consul: filters",
                         WebException.class,
-                        WebInput.only(input -> new FilterExpression(new String(input, UTF_8), "/v1/agent/services")
-                                .matches(ConsulCatalogJson.array())),
+                        WebInput.decodeOnly(
+                                input -> new FilterExpression(new String(input, UTF_8), "/v1/agent/services")
+                                        .matches(ConsulCatalogJson.array())),
                         "not (Meta[\"a\"] == \"b\\\"\" or `x` in Tags) and ID matches `^a{1,3}` or Service is not empty"),
                 Decoder.ofText(
                         "consul: checks",
                         WebException.class,
-                        WebInput.only(input -> CheckDefinition.parse(
+                        WebInput.decodeOnly(input -> CheckDefinition.parse(
                                 JsonBody.parse(HttpBody.of(input), new Warnings()), "a", "b", "", 80)),
                         "{\"HTTP\":\"http://a:1/b\",\"interval\":\"1m30s\",\"Timeout\":5000000,\"FailuresBeforeCritical\":2}"),
                 Decoder.ofText(
                         "consul: keys",
                         WebException.class,
-                        WebInput.only(input ->
+                        WebInput.decodeOnly(input ->
                                 KvRoutes.parseOperation("set", JsonBody.parse(HttpBody.of(input), new Warnings()))),
                         "{\"Key\":\"a\",\"Value\":\"MQ==\",\"Flags\":16210313421097356768,\"Index\":1}"));
     }

@@ -62,7 +62,7 @@ public final class DnsInput {
         if (input.length < Header.LENGTH || input.length > MAX_ANSWERED_BYTES || input[2] < 0) {
             return;
         }
-        try (Socket socket = member.dns()) {
+        try (Socket socket = member.connectToDns()) {
             socket.getOutputStream()
                     .write(ByteBuffer.allocate(2 + input.length)
                             .putShort((short) input.length)

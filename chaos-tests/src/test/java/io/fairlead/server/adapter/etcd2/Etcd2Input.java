@@ -33,7 +33,7 @@ public final class Etcd2Input {
     private static void send(FuzzedMember member, byte[] input) throws Exception {
         String[] lines = new String(input, UTF_8).split("\n", 3);
         if (lines.length == 3 && METHODS.contains(lines[0])) {
-            member.http(
+            member.sendHttp(
                     lines[0],
                     "/v2/keys/key",
                     Map.of("key", lines[1]),

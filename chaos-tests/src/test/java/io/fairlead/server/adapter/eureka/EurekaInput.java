@@ -34,7 +34,7 @@ public final class EurekaInput {
     /** Returns fuzz targets for registrations in JSON or XML, and for peer replication batches. */
     public static List<Decoder> decoders() {
         return List.of(
-                Decoder.ofText("eureka: registrations", WebException.class, EurekaInput::reread, JSON, XML),
+                Decoder.ofText("eureka: registrations", WebException.class, EurekaInput::roundTrip, JSON, XML),
                 Decoder.ofText("eureka: peer replication", WebException.class, EurekaInput::readBatch, BATCH));
     }
 
@@ -48,7 +48,7 @@ public final class EurekaInput {
     /**
      * Parses a registration and renders it again, because other clients must be able to parse the rendered instance.
      */
-    private static byte[] reread(byte[] input) {
+    private static byte[] roundTrip(byte[] input) {
         JsonNode body = EurekaBodyParser.parse(input);
         Instance instance = InstanceInfoParser.parse("orders", body.path("instance"));
         ObjectNode document = InstanceInfoJson.full(new RegisteredInstance(instance, 0, 1), ActionType.ADDED);

@@ -30,28 +30,28 @@ public final class NacosInput {
                 Decoder.ofText(
                         "nacos: instances",
                         IllegalArgumentException.class,
-                        WebInput.only(NacosInput::instance),
+                        WebInput.decodeOnly(NacosInput::parseInstance),
                         "{\"ip\":\"10.0.0.1\",\"port\":80,\"weight\":1.5,\"metadata\":{\"preserved.ip.delete.timeout\":\"9000\"}}"),
                 Decoder.ofText(
                         "nacos: listeners",
                         IllegalArgumentException.class,
-                        WebInput.only(input -> LongPollHandler.parseDigests(new String(input, UTF_8))),
+                        WebInput.decodeOnly(input -> LongPollHandler.parseDigests(new String(input, UTF_8))),
                         "a\2G\2\1b\2G\2f00\2dev\1",
                         "a%02G%02%01"),
                 new Decoder(
                         "nacos: exports",
                         List.of(zip(metadata.getBytes(UTF_8))),
                         WebException.class,
-                        NacosInput::export),
+                        NacosInput::unpackExport),
                 Decoder.ofText(
-                        "nacos: metadata of exports", WebException.class, input -> export(zip(input)), metadata));
+                        "nacos: metadata of exports", WebException.class, input -> unpackExport(zip(input)), metadata));
     }
 
     /**
      * Unpacks an export archive. An invalid document name is an expected rejection, to which the route responds with
      * status 400.
      */
-    private static byte @Nullable [] export(byte[] zip) {
+    private static byte @Nullable [] unpackExport(byte[] zip) {
         try {
             ArchiveInput.unpack(zip);
             return null;
@@ -65,7 +65,7 @@ public final class NacosInput {
         }
     }
 
-    private static Instance instance(byte[] input) {
+    private static Instance parseInstance(byte[] input) {
         Payload.Builder payload = Payload.newBuilder();
         payload.getBodyBuilder().setValue(ByteString.copyFrom(input));
         return NacosInstanceMapper.withHeartbeatTtl(NacosInstanceMapper.fromJson(

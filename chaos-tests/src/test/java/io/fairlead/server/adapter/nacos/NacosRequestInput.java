@@ -77,7 +77,7 @@ public final class NacosRequestInput {
             // Force an ephemeral instance, because a persistent one would be probed. A parameter's first value takes
             // precedence.
             byte[] form = ("ephemeral=true&" + lines[1]).getBytes(UTF_8);
-            member.http(route[0], route[1], Map.of(), new WebInput.Field("", ""), form);
+            member.sendHttp(route[0], route[1], Map.of(), new WebInput.Field("", ""), form);
         }
     }
 
@@ -86,12 +86,13 @@ public final class NacosRequestInput {
         String[] lines = new String(input, UTF_8).split("\n", 2);
         if (lines.length == 2 && !registersPersistentInstance(lines[0], lines[1])) {
             byte[] payload = payload(lines[0], lines[1]);
-            var stream = member.grpc(
+            var stream = member.sendGrpc(
                     "BiRequestStream/requestBiStream", payload("ConnectionSetupRequest", "{\"abilityTable\":{}}"));
-            member.grpc("Request/request", payload).cancel("done", null);
+            member.sendGrpc("Request/request", payload).cancel("done", null);
             stream.sendMessage(payload);
             // The connection delivers in order, so the stream's message has been read when this is answered.
-            member.grpc("Request/request", payload("HealthCheckRequest", "{}")).cancel("done", null);
+            member.sendGrpc("Request/request", payload("HealthCheckRequest", "{}"))
+                    .cancel("done", null);
             stream.cancel("done", null);
         }
     }

@@ -49,6 +49,6 @@ public final class XdsInput {
                 name,
                 samples,
                 (member, input) ->
-                        member.grpc(SERVICE + method, input, samples.get(0)).cancel("done", null));
+                        member.sendGrpc(SERVICE + method, input, samples.get(0)).cancel("done", null));
     }
 }

@@ -55,51 +55,54 @@ public final class ZooKeeperConnectionInput {
     public static List<Decoder> decoders() throws IOException {
         List<String> paths = List.of("/a", "/b");
         List<byte[]> operations = List.of(
-                operation(OpCode.CREATE, new CreateRequest("/a", new byte[2], Ids.OPEN_ACL_UNSAFE, 0)),
-                operation(OpCode.CREATE2, new CreateRequest("/a/b", new byte[2], Ids.CREATOR_ALL_ACL, 3)),
-                operation(OpCode.CREATE_CONTAINER, new CreateRequest("/b", new byte[0], Ids.OPEN_ACL_UNSAFE, 4)),
-                operation(OpCode.CREATE_TTL, new CreateTTLRequest("/c", new byte[0], Ids.OPEN_ACL_UNSAFE, 5, 100)),
-                operation(OpCode.SET_DATA, new SetDataRequest("/a", new byte[1], -1)),
-                operation(
+                encodeOperation(OpCode.CREATE, new CreateRequest("/a", new byte[2], Ids.OPEN_ACL_UNSAFE, 0)),
+                encodeOperation(OpCode.CREATE2, new CreateRequest("/a/b", new byte[2], Ids.CREATOR_ALL_ACL, 3)),
+                encodeOperation(OpCode.CREATE_CONTAINER, new CreateRequest("/b", new byte[0], Ids.OPEN_ACL_UNSAFE, 4)),
+                encodeOperation(
+                        OpCode.CREATE_TTL, new CreateTTLRequest("/c", new byte[0], Ids.OPEN_ACL_UNSAFE, 5, 100)),
+                encodeOperation(OpCode.SET_DATA, new SetDataRequest("/a", new byte[1], -1)),
+                encodeOperation(
                         OpCode.SET_ACL,
                         new SetACLRequest(
                                 "/b",
                                 List.of(new ACL(31, new Id("ip", "127.0.0.0/8")), new ACL(1, new Id("digest", "a:b"))),
                                 -1)),
-                operation(OpCode.CHECK, new CheckVersionRequest("/a", 1)),
-                operation(OpCode.MULTI, new MultiOperationRecord(List.of(Op.check("/a", -1), Op.delete("/c", -1)))),
-                operation(OpCode.MULTI_READ, new MultiOperationRecord(List.of(Op.getData("/a"), Op.getChildren("/")))),
-                operation(OpCode.EXISTS, new ExistsRequest("/a", true)),
-                operation(OpCode.GET_DATA, new GetDataRequest("/a", true)),
-                operation(OpCode.GET_CHILDREN, new GetChildrenRequest("/a", true)),
-                operation(OpCode.GET_CHILDREN2, new GetChildrenRequest("/", false)),
-                operation(OpCode.GET_ACL, new GetACLRequest("/b")),
-                operation(OpCode.GET_EPHEMERALS, new GetEphemeralsRequest("/")),
-                operation(OpCode.GET_ALL_CHILDREN_NUMBER, new GetAllChildrenNumberRequest("/")),
-                operation(OpCode.SYNC, new SyncRequest("/a")),
-                operation(OpCode.ADD_WATCH, new AddWatchRequest("/a", 1)),
-                operation(OpCode.CHECK_WATCHES, new RemoveWatchesRequest("/a", 3)),
-                operation(OpCode.REMOVE_WATCHES, new RemoveWatchesRequest("/a", 2)),
-                operation(OpCode.SET_WATCHES, new SetWatches(1, paths, paths, paths)),
-                operation(OpCode.SET_WATCHES2, new SetWatches2(1, paths, paths, paths, paths, paths)),
-                operation(OpCode.AUTH, new AuthPacket(0, "digest", "a:b".getBytes(UTF_8))),
-                operation(OpCode.DELETE, new DeleteRequest("/b", -1)),
-                operation(OpCode.WHO_AM_I),
-                operation(OpCode.PING),
-                operation(OpCode.CLOSE_SESSION));
+                encodeOperation(OpCode.CHECK, new CheckVersionRequest("/a", 1)),
+                encodeOperation(
+                        OpCode.MULTI, new MultiOperationRecord(List.of(Op.check("/a", -1), Op.delete("/c", -1)))),
+                encodeOperation(
+                        OpCode.MULTI_READ, new MultiOperationRecord(List.of(Op.getData("/a"), Op.getChildren("/")))),
+                encodeOperation(OpCode.EXISTS, new ExistsRequest("/a", true)),
+                encodeOperation(OpCode.GET_DATA, new GetDataRequest("/a", true)),
+                encodeOperation(OpCode.GET_CHILDREN, new GetChildrenRequest("/a", true)),
+                encodeOperation(OpCode.GET_CHILDREN2, new GetChildrenRequest("/", false)),
+                encodeOperation(OpCode.GET_ACL, new GetACLRequest("/b")),
+                encodeOperation(OpCode.GET_EPHEMERALS, new GetEphemeralsRequest("/")),
+                encodeOperation(OpCode.GET_ALL_CHILDREN_NUMBER, new GetAllChildrenNumberRequest("/")),
+                encodeOperation(OpCode.SYNC, new SyncRequest("/a")),
+                encodeOperation(OpCode.ADD_WATCH, new AddWatchRequest("/a", 1)),
+                encodeOperation(OpCode.CHECK_WATCHES, new RemoveWatchesRequest("/a", 3)),
+                encodeOperation(OpCode.REMOVE_WATCHES, new RemoveWatchesRequest("/a", 2)),
+                encodeOperation(OpCode.SET_WATCHES, new SetWatches(1, paths, paths, paths)),
+                encodeOperation(OpCode.SET_WATCHES2, new SetWatches2(1, paths, paths, paths, paths, paths)),
+                encodeOperation(OpCode.AUTH, new AuthPacket(0, "digest", "a:b".getBytes(UTF_8))),
+                encodeOperation(OpCode.DELETE, new DeleteRequest("/b", -1)),
+                encodeOperation(OpCode.WHO_AM_I),
+                encodeOperation(OpCode.PING),
+                encodeOperation(OpCode.CLOSE_SESSION));
         return List.of(
                 FuzzedMember.decoder(
                         "zookeeper: frames and handshakes",
                         List.of(
-                                frames(encode(HANDSHAKE), operation(OpCode.PING)),
-                                frames(encode(new ConnectRequest(0, 1, 4000, 7, new byte[16], true))),
+                                encodeFrames(encode(HANDSHAKE), encodeOperation(OpCode.PING)),
+                                encodeFrames(encode(new ConnectRequest(0, 1, 4000, 7, new byte[16], true))),
                                 "mntr".getBytes(UTF_8),
                                 "cons".getBytes(UTF_8)),
                         ZooKeeperConnectionInput::sendRaw),
                 FuzzedMember.decoder("zookeeper: operations", operations, ZooKeeperConnectionInput::sendOperation));
     }
 
-    private static byte[] operation(int code, Record... body) throws IOException {
+    private static byte[] encodeOperation(int code, Record... body) throws IOException {
         byte[] encoded = encode(body);
         return ByteBuffer.allocate(8 + encoded.length)
                 .putInt(1)
@@ -110,13 +113,13 @@ public final class ZooKeeperConnectionInput {
 
     private static byte[] encode(Record... records) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        for (Record one : records) {
-            BinaryOutputArchive.getArchive(bytes).writeRecord(one, "");
+        for (Record record : records) {
+            BinaryOutputArchive.getArchive(bytes).writeRecord(record, "");
         }
         return bytes.toByteArray();
     }
 
-    private static byte[] frames(byte[]... bodies) {
+    private static byte[] encodeFrames(byte[]... bodies) {
         ByteBuffer frames = ByteBuffer.allocate(
                 Stream.of(bodies).mapToInt(body -> 4 + body.length).sum());
         Stream.of(bodies).forEach(body -> frames.putInt(body.length).put(body));
@@ -124,7 +127,7 @@ public final class ZooKeeperConnectionInput {
     }
 
     private static void sendRaw(FuzzedMember member, byte[] input) throws IOException {
-        try (Socket socket = member.zooKeeper()) {
+        try (Socket socket = member.connectToZooKeeper()) {
             socket.getOutputStream().write(input);
             socket.shutdownOutput();
             var unused = socket.getInputStream().readAllBytes();
@@ -135,16 +138,16 @@ public final class ZooKeeperConnectionInput {
 
     /** Sends a ping after the operation, and reads until its reply or until the member closes the connection. */
     private static void sendOperation(FuzzedMember member, byte[] input) throws IOException {
-        Socket socket = session == null ? member.zooKeeper() : session;
+        Socket socket = session == null ? member.connectToZooKeeper() : session;
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             if (session == null) {
-                socket.getOutputStream().write(frames(encode(HANDSHAKE)));
+                socket.getOutputStream().write(encodeFrames(encode(HANDSHAKE)));
                 in.skipNBytes(in.readInt());
                 session = socket;
             }
             socket.getOutputStream()
-                    .write(frames(
+                    .write(encodeFrames(
                             input,
                             ByteBuffer.allocate(8)
                                     .putInt(PING_XID)

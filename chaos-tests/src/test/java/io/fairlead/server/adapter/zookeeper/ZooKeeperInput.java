@@ -46,12 +46,12 @@ public final class ZooKeeperInput {
                 Decoder.ofText(
                         "zookeeper: services of Curator",
                         TreeException.class,
-                        input -> service("/services/a/b", input),
+                        input -> parseServiceNode("/services/a/b", input),
                         "{\"address\":\"10.0.0.1\",\"port\":80,\"payload\":{\"metadata\":{\"dubbo.endpoints\":\"[]\"}}}"),
                 Decoder.ofText(
                         "zookeeper: providers of Dubbo",
                         TreeException.class,
-                        input -> service("/dubbo/a.B/providers/" + new String(input, UTF_8), input),
+                        input -> parseServiceNode("/dubbo/a.B/providers/" + new String(input, UTF_8), input),
                         "dubbo%3A%2F%2F10.0.0.1%3A20880%2Fa.B%3Fversion%3D1%26group%3Dg"));
     }
 
@@ -69,7 +69,7 @@ public final class ZooKeeperInput {
         return null;
     }
 
-    private static byte @Nullable [] service(String path, byte[] data) {
+    private static byte @Nullable [] parseServiceNode(String path, byte[] data) {
         ServiceNodeCodec format = new ServiceNodeCodec("/services");
         var unused = format.toInstance(
                         path,

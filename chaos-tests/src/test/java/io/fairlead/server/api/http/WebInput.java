@@ -14,8 +14,8 @@ public final class WebInput {
     /** A set of headers or query parameters that contains a single field. */
     public record Field(String name, String value) implements RequestFields {
         @Override
-        public @Nullable String get(String wanted) {
-            return wanted.equals(name) ? value : null;
+        public @Nullable String get(String requested) {
+            return requested.equals(name) ? value : null;
         }
 
         @Override
@@ -25,7 +25,7 @@ public final class WebInput {
     }
 
     /** Parses a request body of the given content type as a form. */
-    public static FormFields form(String type, byte[] body) {
+    public static FormFields parseForm(String type, byte[] body) {
         return new FormFields(new WebRequest(
                 "POST",
                 "/",
@@ -37,7 +37,7 @@ public final class WebInput {
     }
 
     /** Adapts a parser that has no matching encoder, so that the round-trip check is skipped. */
-    public static Decoder.Reading only(Function<byte[], ?> read) {
+    public static Decoder.DecodeFunction decodeOnly(Function<byte[], ?> read) {
         return input -> {
             var unused = read.apply(input);
             return null;
@@ -50,12 +50,12 @@ public final class WebInput {
                 Decoder.ofText(
                         "web: forms",
                         WebException.class,
-                        only(input -> form("application/x-www-form-urlencoded", input)),
+                        decodeOnly(input -> parseForm("application/x-www-form-urlencoded", input)),
                         "a=1&b=%E5%90%8D+x&c&"),
                 Decoder.ofText(
                         "web: uploads",
                         WebException.class,
-                        only(input -> form("multipart/form-data; boundary=b", input)),
+                        decodeOnly(input -> parseForm("multipart/form-data; boundary=b", input)),
                         "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a\"\r\n\r\nx\r\n--b--\r\n"));
     }
 }

@@ -17,13 +17,15 @@ public final class ConfigInput {
     /** Returns fuzz targets for each document format, and for stored keys and values. */
     public static List<Decoder> decoders() {
         List<Decoder> decoders = new ArrayList<>(List.of(
-                document(
+                documentDecoder(
                         ContentType.YAML,
                         "servers: &all\n  - {host: a, port: 1}\n  - host: b\nothers: *all\n---\ntext: |\n  one\n  two\n"),
-                document(ContentType.JSON, "{\"servers\":[{\"host\":\"a\",\"port\":1e3}],\"on\":true,\"none\":null}"),
-                document(ContentType.TOML, "[servers.a]\nport = 1\ntimes = [2026-01-31T10:32:00Z]\n[[all]]\nx = 'y'\n"),
-                document(ContentType.PROPERTIES, "# C:\\users\na.b=\\u0041 c\\\n  d\nlong : x\n"),
-                document(ContentType.TEXT, "\uFEFFGrüße, 你好\r\n\tnoch eine\n")));
+                documentDecoder(
+                        ContentType.JSON, "{\"servers\":[{\"host\":\"a\",\"port\":1e3}],\"on\":true,\"none\":null}"),
+                documentDecoder(
+                        ContentType.TOML, "[servers.a]\nport = 1\ntimes = [2026-01-31T10:32:00Z]\n[[all]]\nx = 'y'\n"),
+                documentDecoder(ContentType.PROPERTIES, "# C:\\users\na.b=\\u0041 c\\\n  d\nlong : x\n"),
+                documentDecoder(ContentType.TEXT, "\uFEFFGrüße, 你好\r\n\tnoch eine\n")));
         DocumentVersion version = DocumentVersion.of(
                 3, DocumentVersion.Action.PUBLISHED, new Author("ann", "", ""), ContentType.TEXT, "x", null);
         decoders.add(new Decoder(
@@ -49,7 +51,7 @@ public final class ConfigInput {
         return decoders;
     }
 
-    private static Decoder document(ContentType type, String sample) {
+    private static Decoder documentDecoder(ContentType type, String sample) {
         return Decoder.ofText(
                 "config: " + type.label(),
                 ConfigException.class,

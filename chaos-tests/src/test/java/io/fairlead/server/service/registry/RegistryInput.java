@@ -24,7 +24,7 @@ public final class RegistryInput {
                 new Decoder(
                         "registry: keys",
                         List.of(key.substring(InstanceKey.KEY_PREFIX.length()).toByteArray()),
-                        NeverRefused.class,
+                        NeverThrownException.class,
                         path -> {
                             read(
                                     ByteString.copyFromUtf8(InstanceKey.KEY_PREFIX)
@@ -32,14 +32,15 @@ public final class RegistryInput {
                                     INSTANCE);
                             return null;
                         }),
-                new Decoder("registry: instances", List.of(INSTANCE.toByteArray()), NeverRefused.class, json -> {
-                    read(key, ByteString.copyFrom(json));
-                    return null;
-                }));
+                new Decoder(
+                        "registry: instances", List.of(INSTANCE.toByteArray()), NeverThrownException.class, json -> {
+                            read(key, ByteString.copyFrom(json));
+                            return null;
+                        }));
     }
 
     /** An exception that is never thrown, because the registry must skip invalid records. */
-    private static final class NeverRefused extends Exception {
+    private static final class NeverThrownException extends Exception {
         private static final long serialVersionUID = 1L;
     }
 

@@ -11,7 +11,7 @@ public final class Ports {
     private Ports() {}
 
     /** Returns {@code count} distinct unused ports. */
-    public static int[] free(int count) throws IOException {
+    public static int[] findFreePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         int[] ports = new int[count];
         try {

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 public final class FairleadGroup implements EmbeddedGroup {
     private static final int MEMBERS = 3;
     private static final long CLUSTER = 4711;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /**
      * Keeps the in-memory log as short as those of the other libraries, because retained entries add garbage collection
@@ -102,7 +102,7 @@ public final class FairleadGroup implements EmbeddedGroup {
     }
 
     private void awaitLeader() throws InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!findLeader()) {
             if (System.nanoTime() > deadline) {
                 throw new TimeoutException("no leader");
@@ -122,33 +122,33 @@ public final class FairleadGroup implements EmbeddedGroup {
     }
 
     @Override
-    public void propose(byte[] command, Done done) {
+    public void propose(byte[] command, ProposalListener done) {
         RaftGroup<Boolean> group = groups.get(leader);
-        group.propose(group.newProposal(ByteBuffer.wrap(command)), new Told(done));
+        group.propose(group.newProposal(ByteBuffer.wrap(command)), new CallbackAdapter(done));
     }
 
     /** Forwards the outcome of a proposal to the benchmark's callback. */
-    private final class Told implements RaftGroup.ProposalCallback<Boolean> {
-        private final Done done;
+    private final class CallbackAdapter implements RaftGroup.ProposalCallback<Boolean> {
+        private final ProposalListener done;
 
-        Told(Done done) {
+        CallbackAdapter(ProposalListener done) {
             this.done = done;
         }
 
         @Override
         public void onApplied(long index, Boolean result) {
-            done.applied();
+            done.appliedCounts();
         }
 
         @Override
         public void onFailed(RaftException failure) {
             findLeader();
-            done.failed(failure);
+            done.onFailed(failure);
         }
     }
 
     @Override
-    public long[] applied() {
+    public long[] appliedCounts() {
         return counters.stream().mapToLong(Counter::count).toArray();
     }
 

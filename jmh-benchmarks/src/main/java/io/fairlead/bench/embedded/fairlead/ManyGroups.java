@@ -28,12 +28,12 @@ public final class ManyGroups implements AutoCloseable {
     private final List<List<RaftGroup<Boolean>>> groups = new ArrayList<>();
 
     /** Opens all groups and starts the nodes, without waiting for elections. */
-    public ManyGroups(int count, boolean goQuiet, Path directory) throws IOException {
+    public ManyGroups(int count, boolean quiesce, Path directory) throws IOException {
         RaftConfig config = RaftConfig.builder()
                 .electionTimeout(Duration.ofSeconds(1))
                 .heartbeatInterval(Duration.ofMillis(100))
                 .requestTimeout(Duration.ofMinutes(2))
-                .idleGroupsGoQuiet(goQuiet)
+                .idleGroupsGoQuiet(quiesce)
                 .build();
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= MEMBERS; id++) {
@@ -70,17 +70,17 @@ public final class ManyGroups implements AutoCloseable {
     }
 
     /** Writes once to every group through the given node, and waits for the results. */
-    public void writeInEach(int node) {
-        List<CompletionStage<Boolean>> answers = new ArrayList<>();
-        groups.get(node).forEach(group -> answers.add(group.propose(ByteBuffer.allocate(16))));
-        CompletableFuture.allOf(answers.stream()
+    public void writeToEachGroup(int node) {
+        List<CompletionStage<Boolean>> results = new ArrayList<>();
+        groups.get(node).forEach(group -> results.add(group.propose(ByteBuffer.allocate(16))));
+        CompletableFuture.allOf(results.stream()
                         .map(CompletionStage::toCompletableFuture)
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
     }
 
     /** Makes a node unreachable by closing its transport. */
-    public void silence(int node) {
+    public void disconnectNode(int node) {
         transports.get(node).close();
     }
 

@@ -96,10 +96,11 @@ public final class BackupTool {
                             description = "The --initial-cluster-token that the new members will be started with."
                                     + " Default: etcd-cluster.")
                     String token,
-            @Mixin RestoreOptions terms)
+            @Mixin RestoreOptions restoreOptions)
             throws IOException {
-        List<Path> made = RestoredCluster.restore(file, terms.toTerms(file), initialCluster, token, directory);
-        made.forEach(data -> out().println("created " + data));
+        List<Path> dataDirectories = RestoredCluster.restore(
+                file, restoreOptions.toRestoreParameters(file), initialCluster, token, directory);
+        dataDirectories.forEach(data -> out().println("created " + data));
         out().println("Copy each directory to its member's machine, and start the member with it as --data-dir.");
         out().flush();
         return 0;

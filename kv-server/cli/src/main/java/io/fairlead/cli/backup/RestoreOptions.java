@@ -26,17 +26,20 @@ public final class RestoreOptions {
                     + " resynchronize. 0 keeps the revision. By default, the new revision number is the"
                     + " Unix time in microseconds, which no earlier restore has used. When an etcd"
                     + " data directory is restored without --revision, the default is 0.")
-    private @Nullable Long skipped;
+    private @Nullable Long revisionBump;
 
     @Option(
             names = "--skip-hash-check",
             description = "Also accept a database file that was copied from a data directory and so has no checksum.")
-    private boolean takesCopies;
+    private boolean skipsHashCheck;
 
     /** Returns the restore parameters for a backup file or an etcd data directory. */
-    public KvRestore.Terms toTerms(Path backup) {
+    public KvRestore.Terms toRestoreParameters(Path backup) {
         long defaultBump = Files.isDirectory(backup) && revision == 0 ? 0 : DEFAULT_REVISION_BUMP;
         return new KvRestore.Terms(
-                revision, skipped == null ? defaultBump : skipped, !takesCopies, skipped == null && defaultBump > 0);
+                revision,
+                revisionBump == null ? defaultBump : revisionBump,
+                !skipsHashCheck,
+                revisionBump == null && defaultBump > 0);
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         })
 final class CompletionCommand implements Runnable {
     private final CommandContext session;
-    private final Supplier<CommandLine> all;
+    private final Supplier<CommandLine> commandTree;
 
     @Parameters(paramLabel = "bash|zsh", description = "The shell to generate the script for.")
     private String shell = "";
@@ -27,11 +27,11 @@ final class CompletionCommand implements Runnable {
     /**
      * Creates the command.
      *
-     * @param all builds the complete command tree
+     * @param commandTree builds the complete command tree
      */
-    CompletionCommand(CommandContext session, Supplier<CommandLine> all) {
+    CompletionCommand(CommandContext session, Supplier<CommandLine> commandTree) {
         this.session = session;
-        this.all = all;
+        this.commandTree = commandTree;
     }
 
     @Override
@@ -40,6 +40,6 @@ final class CompletionCommand implements Runnable {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS, "unsupported shell '" + shell + "': use bash or zsh");
         }
-        session.terminal().println(AutoComplete.bash("kvctl", all.get()));
+        session.terminal().println(AutoComplete.bash("kvctl", commandTree.get()));
     }
 }

@@ -218,13 +218,13 @@ public final class Kvctl {
         }
         return root.setAbbreviatedSubcommandsAllowed(true)
                 .setExpandAtFiles(false)
-                .setOut(session.terminal().printer())
+                .setOut(session.terminal().helpWriter())
                 .setColorScheme(session.terminal().colorScheme())
                 .setDefaultValueProvider(
                         argument -> argument instanceof OptionSpec option && GlobalOptions.isGlobal(option)
                                 ? defaultValue(option)
                                 : null)
-                .setParameterExceptionHandler((wrong, all) -> handleUsageError(wrong))
+                .setParameterExceptionHandler((error, all) -> handleUsageError(error))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     if (failure instanceof CommandException known) {
                         return fail(known);
@@ -270,13 +270,13 @@ public final class Kvctl {
     }
 
     /** Returns the command that matches the name exactly or by a unique prefix, or else all commands. */
-    private static List<String> matchingCommands(String called) {
-        if (COMMANDS.contains(called)) {
-            return List.of(called);
+    private static List<String> matchingCommands(String typedName) {
+        if (COMMANDS.contains(typedName)) {
+            return List.of(typedName);
         }
-        List<String> alike =
-                COMMANDS.stream().filter(name -> name.startsWith(called)).toList();
-        return alike.size() == 1 ? alike : COMMANDS;
+        List<String> candidates =
+                COMMANDS.stream().filter(name -> name.startsWith(typedName)).toList();
+        return candidates.size() == 1 ? candidates : COMMANDS;
     }
 
     /** Removes and returns the arguments after {@code --}, which are the command line of a child process. */
@@ -285,9 +285,9 @@ public final class Kvctl {
         if (separator < 0) {
             return List.of();
         }
-        List<String> behind = arguments.subList(separator, arguments.size());
-        List<String> program = List.copyOf(behind.subList(1, behind.size()));
-        behind.clear();
+        List<String> tail = arguments.subList(separator, arguments.size());
+        List<String> program = List.copyOf(tail.subList(1, tail.size()));
+        tail.clear();
         if (program.isEmpty()) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS, "bad number of arguments (found separator --, but no commands)");
@@ -298,12 +298,12 @@ public final class Kvctl {
     /** Credentials on the command line take precedence over the other kind of credentials in the environment. */
     private @Nullable String environmentValue(OptionSpec option) {
         String name = option.longestName();
-        boolean isOverridden =
-                (name.equals("--user") && isGiven("--token")) || (name.equals("--token") && isGiven("--user"));
+        boolean isOverridden = (name.equals("--user") && isOnCommandLine("--token"))
+                || (name.equals("--token") && isOnCommandLine("--user"));
         return isOverridden ? null : session.environment(environmentVariableName(option));
     }
 
-    private boolean isGiven(String option) {
+    private boolean isOnCommandLine(String option) {
         return arguments.stream().anyMatch(argument -> argument.equals(option) || argument.startsWith(option + "="));
     }
 
@@ -311,17 +311,17 @@ public final class Kvctl {
         return option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
-    private int handleUsageError(ParameterException wrong) {
-        CommandLine command = wrong.getCommandLine();
-        if (wrong instanceof UnmatchedArgumentException unmatched) {
-            return fail(CommandException.FAILED, describe(unmatched, command) + "\n  " + examplesOf(command));
+    private int handleUsageError(ParameterException error) {
+        CommandLine command = error.getCommandLine();
+        if (error instanceof UnmatchedArgumentException unmatched) {
+            return fail(CommandException.FAILED, describe(unmatched, command) + "\n  " + usageHint(command));
         }
         if (!command.getSubcommands().isEmpty()) {
             HelpFormatter.configure(command);
             command.usage(command.getOut());
             return 0;
         }
-        return fail(CommandException.BAD_ARGUMENTS, wrong.getMessage() + "\n  " + examplesOf(command));
+        return fail(CommandException.BAD_ARGUMENTS, error.getMessage() + "\n  " + usageHint(command));
     }
 
     private static String describe(UnmatchedArgumentException unmatched, CommandLine command) {
@@ -332,11 +332,12 @@ public final class Kvctl {
         if (command.getSubcommands().isEmpty()) {
             return "unexpected argument '" + first + "'";
         }
-        List<String> alike = unmatched.getSuggestions();
-        return "unknown command '" + first + "'" + (alike.isEmpty() ? "" : "; did you mean " + alike.get(0) + "?");
+        List<String> candidates = unmatched.getSuggestions();
+        return "unknown command '" + first + "'"
+                + (candidates.isEmpty() ? "" : "; did you mean " + candidates.get(0) + "?");
     }
 
-    private static String examplesOf(CommandLine command) {
+    private static String usageHint(CommandLine command) {
         return "run '" + command.getCommandSpec().qualifiedName() + " --help' for usage and examples";
     }
 

@@ -6,7 +6,7 @@ import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.storage.LogInspector;
 import io.fairlead.raft.storage.LogInspector.BatchInfo;
-import io.fairlead.raft.storage.LogInspector.Begin;
+import io.fairlead.raft.storage.LogInspector.HeaderInfo;
 import io.fairlead.raft.storage.LogInspector.SegmentInfo;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -64,7 +64,7 @@ final class DumpCommand implements Callable<Integer> {
 
     private void dump(SegmentInfo segment, LogInspector log) throws IOException {
         PrintWriter out = logs.out();
-        Begin begin = segment.begin();
+        HeaderInfo begin = segment.header();
         if (begin == null) {
             out.printf("segment %s bytes=%d: the header cannot be read%n", segment.path(), segment.bytes());
             return;
@@ -76,12 +76,12 @@ final class DumpCommand implements Callable<Integer> {
                 begin.firstBatch(),
                 begin.prev(),
                 formatHardState(begin.hardState()),
-                begin.owner());
+                begin.readOwner());
         long end = log.visit(segment, batch -> {
             dump(batch);
             return true;
         });
-        out.printf("end offset=%d %s%n", end, segment.end() == null ? "not sealed" : "sealed");
+        out.printf("end offset=%d %s%n", end, segment.footer() == null ? "not sealed" : "sealed");
     }
 
     private void dump(BatchInfo batch) {

@@ -4,8 +4,8 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.storage.LogInspector;
-import io.fairlead.raft.storage.LogInspector.Begin;
-import io.fairlead.raft.storage.LogInspector.End;
+import io.fairlead.raft.storage.LogInspector.FooterInfo;
+import io.fairlead.raft.storage.LogInspector.HeaderInfo;
 import io.fairlead.raft.storage.LogInspector.SegmentInfo;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,7 +40,7 @@ final class StatCommand implements Callable<Integer> {
         long bytes = 0;
         for (SegmentInfo segment : segments) {
             bytes += segment.bytes();
-            Begin begin = segment.begin();
+            HeaderInfo begin = segment.header();
             if (begin == null) {
                 out.printf("  %s  %,d bytes  header cannot be read%n", segment.path(), segment.bytes());
             } else {
@@ -48,35 +48,35 @@ final class StatCommand implements Callable<Integer> {
             }
         }
         out.printf("  segments=%d bytes=%,d%n", segments.size(), bytes);
-        if (!segments.isEmpty() && segments.get(0).begin() != null) {
-            out.printf("  %s%n", segments.get(0).begin().owner());
+        if (!segments.isEmpty() && segments.get(0).header() != null) {
+            out.printf("  %s%n", segments.get(0).header().readOwner());
         }
     }
 
-    private void print(SegmentInfo segment, Begin begin, LogInspector log) throws IOException {
+    private void print(SegmentInfo segment, HeaderInfo begin, LogInspector log) throws IOException {
         PrintWriter out = logs.out();
         out.printf(
                 "  %s  %,d bytes  behind=%s batches=%d..",
                 segment.path(), segment.bytes(), begin.prev(), begin.firstBatch());
-        End end = segment.end();
+        FooterInfo end = segment.footer();
         if (end != null) {
             out.printf("%d last=%s used=%,d sealed%n", end.lastBatch(), end.last(), end.bytes());
             return;
         }
-        SegmentSummary tally = new SegmentSummary(begin);
+        SegmentSummary summary = new SegmentSummary(begin);
         long used = log.visit(segment, batch -> {
-            tally.add(batch);
+            summary.add(batch);
             return true;
         });
         out.printf(
                 "%d last=%s term=%d vote=%x commit=%d used=%,d %s%n",
-                tally.lastBatch,
-                tally.last,
-                tally.hardState.term(),
-                tally.hardState.votedFor(),
-                tally.hardState.commitIndex(),
+                summary.lastBatch,
+                summary.last,
+                summary.hardState.term(),
+                summary.hardState.votedFor(),
+                summary.hardState.commitIndex(),
                 used,
-                tally.closed ? "closed" : "open");
+                summary.closed ? "closed" : "open");
     }
 
     /** The log state that results from the batches of one segment. */
@@ -86,7 +86,7 @@ final class StatCommand implements Callable<Integer> {
         private HardState hardState;
         private boolean closed;
 
-        SegmentSummary(Begin begin) {
+        SegmentSummary(HeaderInfo begin) {
             lastBatch = begin.firstBatch() - 1;
             last = begin.prev();
             hardState = begin.hardState();

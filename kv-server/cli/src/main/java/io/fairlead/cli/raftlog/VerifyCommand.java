@@ -2,7 +2,7 @@ package io.fairlead.cli.raftlog;
 
 import io.fairlead.raft.spi.Damage;
 import io.fairlead.raft.storage.LogInspector;
-import io.fairlead.raft.storage.LogInspector.Verdict;
+import io.fairlead.raft.storage.LogInspector.VerificationResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -21,17 +21,17 @@ final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private final LogDirectoryMixin logs = new LogDirectoryMixin();
 
-    private int damaged;
+    private int corruptLogs;
 
     @Override
     public Integer call() throws IOException {
         logs.forEach(this::verify);
-        return damaged > 0 ? 1 : 0;
+        return corruptLogs > 0 ? 1 : 0;
     }
 
     private void verify(Path path, LogInspector log) throws IOException {
         PrintWriter out = logs.out();
-        Verdict verdict = log.verify();
+        VerificationResult verdict = log.verify();
         Damage damage = verdict.damage();
         out.printf(
                 "%s: %s%n  entries=%d..%d lastTerm=%d term=%d vote=%x commit=%d segments=%d lastBatch=%d %s%n",
@@ -46,10 +46,10 @@ final class VerifyCommand implements Callable<Integer> {
                 verdict.segments(),
                 verdict.batches(),
                 verdict.closed() ? "closed" : "open");
-        verdict.brokenFooters()
+        verdict.corruptFooters()
                 .forEach(file -> out.printf("  %s: the footer cannot be read; no entries are lost%n", file));
         if (damage != null) {
-            damaged++;
+            corruptLogs++;
             out.printf(
                     "  %s%n  file=%s offset=%d firstLost=%d lastKnown=%d laterEntriesPossible=%b hardStateInDoubt=%b%n",
                     damage.what(),

@@ -56,7 +56,7 @@ public final class ForceNewCluster implements Callable<Integer> {
             names = "--lost",
             split = ",",
             paramLabel = "MEMBER",
-            converter = HexId.class,
+            converter = HexIdConverter.class,
             description = "Hexadecimal IDs of the members whose data is permanently lost.")
     private List<Long> lost = new ArrayList<>();
 
@@ -167,7 +167,7 @@ public final class ForceNewCluster implements Callable<Integer> {
     }
 
     /** Parses a hexadecimal member ID, as printed by logs and clients. */
-    static final class HexId implements ITypeConverter<Long> {
+    static final class HexIdConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
             try {

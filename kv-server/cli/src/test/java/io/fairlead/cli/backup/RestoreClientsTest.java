@@ -11,10 +11,10 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.raft.Survivor;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.RestoredCluster;
-import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.consul.ConsulCalls;
 import io.fairlead.server.embedded.EmbeddedKv;
@@ -60,7 +60,7 @@ class RestoreClientsTest {
     }
 
     private static long publish(HttpTester http, String text) {
-        Answer published = http.send("PUT", DOCUMENT, text);
+        HttpResult published = http.send("PUT", DOCUMENT, text);
         assertThat(published.status()).as(published.body()).isEqualTo(200);
         return published.json().path("version").asLong();
     }
@@ -71,8 +71,8 @@ class RestoreClientsTest {
                 .isEqualTo(200);
     }
 
-    private static long index(Answer answer) {
-        return Long.parseLong(answer.headers().firstValue("x-consul-index").orElseThrow());
+    private static long consulIndex(HttpResult response) {
+        return Long.parseLong(response.headers().firstValue("x-consul-index").orElseThrow());
     }
 
     private static long revision(EmbeddedMember member) {
@@ -90,15 +90,15 @@ class RestoreClientsTest {
 
     /** Restores each member on its own, as operators do on separate machines. */
     private void restore(EmbeddedKv kv, Path backup, String... options) throws Exception {
-        await().atMost(TIMEOUT).until(() -> !cluster(kv).matches("(.*,)?=.*"));
-        String cluster = cluster(kv);
+        await().atMost(TIMEOUT).until(() -> !initialCluster(kv).matches("(.*,)?=.*"));
+        String cluster = initialCluster(kv);
         kv.members().forEach(EmbeddedMember::kill);
         for (EmbeddedMember member : kv.members()) {
             Path data = directory.resolve(member.name());
-            TestMember.delete(data);
+            TestMember.deleteRecursively(data);
             RestoredCluster.restoreMember(
                     backup,
-                    CommandLine.populateCommand(new RestoreOptions(), options).toTerms(backup),
+                    CommandLine.populateCommand(new RestoreOptions(), options).toRestoreParameters(backup),
                     member.name(),
                     cluster,
                     "etcd-cluster",
@@ -108,7 +108,7 @@ class RestoreClientsTest {
         kv.heal();
     }
 
-    private static String cluster(EmbeddedKv kv) {
+    private static String initialCluster(EmbeddedKv kv) {
         return kv
                 .members()
                 .get(0)
@@ -127,22 +127,22 @@ class RestoreClientsTest {
     void grants_tokens_and_anonymous_roles_survive_a_restart_and_a_restore() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
             EmbeddedMember member = kv.members().get(0);
-            Teams teams = Teams.enable(http(member))
-                    .user("orders", "write document orders*")
-                    .role("open", "read document orders.yml")
-                    .anonymous("http", "open");
-            String[] token = Teams.bearer(teams.token("kept", "orders"));
-            String[] revoked = Teams.bearer(teams.token("revoked", "orders"));
-            teams.call("DELETE", "/auth/v1/tokens/revoked", "");
+            AuthFixture teams = AuthFixture.enableAuth(http(member))
+                    .addUser("orders", "write document orders*")
+                    .addRole("open", "read document orders.yml")
+                    .setAnonymousRole("http", "open");
+            String[] token = AuthFixture.bearer(teams.createToken("kept", "orders"));
+            String[] revoked = AuthFixture.bearer(teams.createToken("revoked", "orders"));
+            teams.sendAsRoot("DELETE", "/auth/v1/tokens/revoked", "");
             List<String> lists = List.of("/auth/v1/roles/orders/grants", "/auth/v1/tokens", "/auth/v1/anonymous");
             List<String> before = lists.stream()
-                    .map(path -> teams.call("GET", path, "").body())
+                    .map(path -> teams.sendAsRoot("GET", path, "").body())
                     .toList();
             Runnable assertUnchanged = () -> {
                 HttpTester http = http(member);
                 assertThat(lists.stream()
-                                .map(path ->
-                                        http.send("GET", path, "", teams.root()).body()))
+                                .map(path -> http.send("GET", path, "", teams.rootHeader())
+                                        .body()))
                         .isEqualTo(before);
                 assertThat(http.send("PUT", DOCUMENT, "a: 1", token).status()).isEqualTo(200);
                 assertThat(http.send("PUT", "/config/v1/documents/billing", "a", token)
@@ -177,31 +177,31 @@ class RestoreClientsTest {
             EmbeddedMember member = kv.members().get(0);
             await().atMost(TIMEOUT).until(() -> member.server().replica().featureLevel() == FeatureLevel.SUPPORTED);
             ConsulCalls consul = new ConsulCalls(http(member));
-            String session = consul.session("{}");
+            String session = consul.createSession("{}");
             consul.put("app/same", "saved");
             consul.put("app/limit", "saved");
             consul.put("app/lock?acquire=" + session, "saved");
             Path backup = backup(kv);
             consul.put("app/lock", "lost");
             consul.put("app/limit", "lost");
-            consul.session("{}");
-            long lostLock = consul.entry("app/lock").path("ModifyIndex").asLong();
-            long lostLimit = consul.entry("app/limit").path("ModifyIndex").asLong();
+            consul.createSession("{}");
+            long lostLock = consul.getEntry("app/lock").path("ModifyIndex").asLong();
+            long lostLimit = consul.getEntry("app/limit").path("ModifyIndex").asLong();
             Map<String, Long> known = new LinkedHashMap<>();
             for (String path : List.of("kv/app/same?", "kv/app/limit?", "kv/app/?recurse&", "session/list?")) {
-                known.put("/v1/" + path, index(consul.http().send("GET", "/v1/" + path)));
+                known.put("/v1/" + path, consulIndex(consul.http().send("GET", "/v1/" + path)));
             }
 
             restore(kv, backup);
 
             known.forEach((path, index) -> {
-                Answer answer = consul.http().send("GET", path + "wait=10m&index=" + index);
-                assertThat(index(answer)).as(path).isGreaterThan(index);
-                assertThat(index(consul.http().send("GET", path + "wait=10ms&index=" + index(answer))))
+                HttpResult response = consul.http().send("GET", path + "wait=10m&index=" + index);
+                assertThat(consulIndex(response)).as(path).isGreaterThan(index);
+                assertThat(consulIndex(consul.http().send("GET", path + "wait=10ms&index=" + consulIndex(response))))
                         .as(path)
-                        .isEqualTo(index(answer));
+                        .isEqualTo(consulIndex(response));
             });
-            consul.destroy(session);
+            consul.destroySession(session);
             assertThat(consul.put("app/limit?cas=" + lostLimit, "stale")).isFalse();
             assertThat(consul.put("app/lock?cas=" + lostLock, "stale")).isFalse();
         }
@@ -219,7 +219,7 @@ class RestoreClientsTest {
             for (int round = 0; round < 2; round++) {
                 long lostVersion = publish(http, "limit: lost" + round);
                 register(http, "lost");
-                long lostIndex = index(http.send("GET", SERVICE));
+                long lostIndex = consulIndex(http.send("GET", SERVICE));
 
                 restore(kv, backup);
                 http = http(kv.members().get(0));
@@ -228,17 +228,19 @@ class RestoreClientsTest {
                 await("the registry is loaded")
                         .atMost(TIMEOUT)
                         .until(() -> restored.send("GET", SERVICE).status() == 200);
-                Answer services = http.send("GET", SERVICE + "?wait=10m&index=" + lostIndex);
+                HttpResult services = http.send("GET", SERVICE + "?wait=10m&index=" + lostIndex);
                 assertThat(services.body()).contains("saved").doesNotContain("lost");
-                await().atMost(TIMEOUT).until(() -> index(restored.send("GET", SERVICE)) > lostIndex);
+                await().atMost(TIMEOUT).until(() -> consulIndex(restored.send("GET", SERVICE)) > lostIndex);
                 assertThat(http.send("GET", DOCUMENT + "?wait=10m&known=" + lostVersion)
                                 .body())
                         .isEqualTo("limit: saved");
-                try (HttpTester.Events events = http.events("/config/v1/events", "last-event-id", "" + lostIndex)) {
+                try (HttpTester.EventStream events =
+                        http.openEventStream("/config/v1/events", "last-event-id", "" + lostIndex)) {
                     assertThat(events.next().kind()).isEqualTo("ready");
                     assertThat(events.next().kind()).isEqualTo("reset");
                 }
-                try (HttpTester.Events events = http.events("/registry/v1/events", "last-event-id", "" + lostIndex)) {
+                try (HttpTester.EventStream events =
+                        http.openEventStream("/registry/v1/events", "last-event-id", "" + lostIndex)) {
                     assertThat(events.next().kind()).isEqualTo("error");
                 }
                 assertThat(eurekaHash(http, "/delta")).isNotEqualTo(eurekaHash(http, ""));
@@ -268,7 +270,7 @@ class RestoreClientsTest {
     }
 
     @Test
-    void explicit_bump_is_exact() throws Exception {
+    void restore_with_bump_revision_adds_exactly_that_amount() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
             EmbeddedMember member = kv.members().get(0);
             publish(http(member), "limit: saved");
@@ -319,7 +321,7 @@ class RestoreClientsTest {
     }
 
     @Test
-    void znode_versions_that_a_restore_has_lost_are_not_used_again() throws Exception {
+    void znode_versions_lost_in_a_restore_are_not_reused() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
             String node = "/znodes/v1/limit";
             http(kv.members().get(0)).send("POST", node, "saved");

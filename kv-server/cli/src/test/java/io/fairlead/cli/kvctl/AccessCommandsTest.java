@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.common.Json;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccessCommandsTest {
     private TestMember member;
     private HttpTester http;
-    private Teams teams;
+    private AuthFixture teams;
     private Map<String, String> environment;
 
     /** Passes each request on to the member, and closes the connection instead of responding. */
@@ -41,13 +41,13 @@ class AccessCommandsTest {
     void start() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
-        teams = Teams.enable(http).user("reader", "read consul-key app/");
-        environment =
-                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "KVCTL_TOKEN", teams.token("tests", "root"));
+        teams = AuthFixture.enableAuth(http).addUser("reader", "read consul-key app/");
+        environment = Map.of(
+                "KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "KVCTL_TOKEN", teams.createToken("tests", "root"));
         lossy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         lossy.createContext("/", exchange -> {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-            http.send(exchange.getRequestMethod(), exchange.getRequestURI().toString(), body, teams.root());
+            http.send(exchange.getRequestMethod(), exchange.getRequestURI().toString(), body, teams.rootHeader());
             exchange.close();
         });
         lossy.start();
@@ -75,7 +75,7 @@ class AccessCommandsTest {
 
     @Test
     void grants_are_added_listed_and_revoked() {
-        teams.role("a/b+c");
+        teams.addRole("a/b+c");
 
         assertThat(output("role grant a/b+c write service Orders- --prefix --namespace prod"))
                 .isEqualTo("Role a/b+c may write service orders-* (namespace prod, group DEFAULT_GROUP)\n");
@@ -88,8 +88,8 @@ class AccessCommandsTest {
     }
 
     @Test
-    void grant_and_revoke_also_abbreviate_the_commands_for_keys() {
-        teams.role("keys");
+    void role_grant_and_revoke_accept_etcd_key_ranges() {
+        teams.addRole("keys");
 
         output("role grant keys read foo");
         output("role grant keys readwrite --prefix k/");
@@ -107,20 +107,20 @@ class AccessCommandsTest {
     }
 
     @Test
-    void a_key_can_be_a_plain_word_or_the_name_of_a_type() {
-        teams.role("words");
+    void role_grant_accepts_keys_that_look_like_resource_types() {
+        teams.addRole("words");
         List<String> keys = List.of("a m", "node", "--prefix service");
 
-        keys.forEach(one -> output("role grant words read " + one));
+        keys.forEach(item -> output("role grant words read " + item));
         assertThat(output("role grants words").lines())
                 .containsExactly("read etcd keys [a, m)", "read etcd keys node", "read etcd keys [service, servicf)");
 
-        keys.forEach(one -> output("role revoke words " + one));
+        keys.forEach(item -> output("role revoke words " + item));
         assertThat(output("role grants words")).doesNotContain("etcd keys");
     }
 
     @Test
-    void a_token_is_printed_alone_and_authenticates_until_it_is_revoked() {
+    void token_is_printed_alone_and_authenticates_until_it_is_revoked() {
         String printed = output("token create ci --role reader");
         String token = " --token=" + printed.strip();
 
@@ -136,7 +136,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    void a_ttl_may_be_given_in_days() throws IOException {
+    void ttl_may_be_given_in_days() throws IOException {
         var token = Json.MAPPER.readTree(output("token create quarter --for-user reader --ttl 90d -w json"));
 
         assertThat(token.get("token").asText()).startsWith("flt_");
@@ -145,7 +145,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    void an_imported_token_is_not_printed_and_only_the_same_import_can_be_repeated() {
+    void imported_token_is_not_printed_and_only_the_same_import_can_be_repeated() {
         String value = "4f1c2b9e-7a35-4d08-9c61-0e5d8b3a7f42";
         String command = "token create legacy --from-file - --role ";
 
@@ -170,7 +170,7 @@ class AccessCommandsTest {
     @Test
     void changes_succeed_at_the_next_endpoint_after_a_lost_response() {
         String both = lossyEndpoint() + ",127.0.0.1:" + FreePort.next() + ",127.0.0.1:" + member.port();
-        teams.role("retried");
+        teams.addRole("retried");
 
         output("role grant retried read consul-key r/" + both);
         String token =
@@ -185,7 +185,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    void a_token_is_not_printed_if_its_creation_was_never_confirmed() {
+    void token_is_not_printed_if_its_creation_was_never_confirmed() {
         CommandRun run = run("", "token create unconfirmed --role reader" + lossyEndpoint());
 
         assertThat(run.out()).isEmpty();
@@ -218,7 +218,7 @@ class AccessCommandsTest {
                 "token list --user reader:reader --token SECRET | both a user and an API token",
                 "anonymous set dns --role root | cannot have the root role"
             })
-    void an_error_names_its_cause_and_no_secret(String command, String cause) {
+    void error_message_states_the_cause_without_leaking_secrets(String command, String cause) {
         CommandRun run = run("", command);
 
         assertThat(run.err()).contains(cause).doesNotContain("SECRET");

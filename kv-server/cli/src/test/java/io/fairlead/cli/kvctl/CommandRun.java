@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * @param out the standard output, decoded without losing any byte
  */
 record CommandRun(int exitCode, String out, String err) {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     /** Runs kvctl in this process. */
     static CommandRun kvctl(Map<String, String> environment, String input, String... arguments) {
@@ -40,7 +40,7 @@ record CommandRun(int exitCode, String out, String err) {
     }
 
     /** Runs a program. */
-    static CommandRun program(Map<String, String> environment, String input, List<String> command)
+    static CommandRun runProgram(Map<String, String> environment, String input, List<String> command)
             throws IOException, InterruptedException {
         Path in = Files.createTempFile("in", ".txt");
         Path out = Files.createTempFile("out", ".txt");
@@ -53,7 +53,7 @@ record CommandRun(int exitCode, String out, String err) {
                     .redirectError(err.toFile());
             builder.environment().putAll(environment);
             Process process = builder.start();
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new AssertionError("timed out: " + command);
             }
@@ -69,7 +69,7 @@ record CommandRun(int exitCode, String out, String err) {
     static Map<String, String> withLongTimeouts(Map<String, String> environment) {
         Map<String, String> result = new HashMap<>(environment);
         for (String name : List.of("KVCTL_DIAL_TIMEOUT", "KVCTL_COMMAND_TIMEOUT", "KVCTL_KEEPALIVE_TIMEOUT")) {
-            result.putIfAbsent(name, PATIENCE_SECONDS + "s");
+            result.putIfAbsent(name, TIMEOUT_SECONDS + "s");
         }
         return result;
     }

@@ -21,7 +21,7 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void a_file_is_decoded_and_checked_unless_the_check_is_skipped(@TempDir Path directory) throws IOException {
+    void config_put_detects_charset_and_validates_syntax_unless_disabled(@TempDir Path directory) throws IOException {
         try (TestMember member = new TestMember()) {
             Path file = Files.writeString(directory.resolve("A.JSON"), "{} // 订单", Charset.forName("GBK"));
 
@@ -37,7 +37,7 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void a_document_is_edited_released_as_a_canary_and_rolled_back(@TempDir Path directory) throws IOException {
+    void document_is_edited_released_as_a_canary_and_rolled_back(@TempDir Path directory) throws IOException {
         try (TestMember member = new TestMember()) {
             Path file = Files.writeString(directory.resolve("a.yml"), "pool: 10\n");
             run(member, "config put " + file + " -n prod");
@@ -74,7 +74,7 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void an_environment_is_exported_imported_cloned_and_deleted(@TempDir Path directory) throws IOException {
+    void environment_is_exported_imported_cloned_and_deleted(@TempDir Path directory) throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             http.send("PUT", "/config/v1/documents/a.yml?namespace=dev&tags=x", "a: dev");

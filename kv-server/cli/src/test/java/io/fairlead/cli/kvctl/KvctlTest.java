@@ -30,7 +30,7 @@ import picocli.CommandLine;
 /** Tests the behavior of kvctl that differs from or goes beyond etcdctl. */
 @TestInstance(Lifecycle.PER_CLASS)
 class KvctlTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private TestMember member;
 
@@ -53,7 +53,7 @@ class KvctlTest {
     }
 
     /** Runs kvctl as if on a terminal, and returns its output. */
-    private String seen(String... arguments) {
+    private String runOnTerminal(String... arguments) {
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(screen, false, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(new ByteArrayInputStream(new byte[0]), stream, stream, true, true, true);
@@ -62,12 +62,12 @@ class KvctlTest {
     }
 
     @Test
-    void a_value_cannot_act_on_a_screen_and_reaches_a_pipe_as_it_is() {
+    void control_characters_are_escaped_on_a_terminal_but_not_in_a_pipe() {
         String clearing = "\u001b[2J\u0007 \u202egnp.exe\tä\n";
         kvctl("put", "screen", clearing);
 
         assertThat(kvctl("get", "screen", "--print-value-only").out()).isEqualTo(clearing + "\n");
-        assertThat(seen("get", "screen", "--print-value-only")).isEqualTo("\\x1b[2J\\a \\u202egnp.exe\tä\n\n");
+        assertThat(runOnTerminal("get", "screen", "--print-value-only")).isEqualTo("\\x1b[2J\\a \\u202egnp.exe\tä\n\n");
     }
 
     @Test
@@ -82,15 +82,15 @@ class KvctlTest {
     }
 
     @Test
-    void members_are_lined_up_for_people_and_separated_by_commas_for_scripts() {
+    void member_list_is_aligned_on_a_terminal_and_comma_separated_in_a_pipe() {
         assertThat(kvctl("member", "list").out())
                 .contains(", started, default, http://")
                 .doesNotContain("STATUS");
-        assertThat(seen("member", "list")).contains("STATUS").doesNotContain(", started");
+        assertThat(runOnTerminal("member", "list")).contains("STATUS").doesNotContain(", started");
     }
 
     @Test
-    void a_member_is_found_by_a_name_that_could_be_a_number() throws IOException {
+    void member_name_that_looks_like_a_hex_id_is_resolved_as_a_name() throws IOException {
         try (TestMember cafe = new TestMember("--name=cafe")) {
             assertThat(kvctl("--endpoints", "127.0.0.1:" + cafe.port(), "move-leader", "cafe")
                             .out())
@@ -99,28 +99,28 @@ class KvctlTest {
     }
 
     @Test
-    void the_next_endpoint_is_asked_when_one_does_not_answer() {
+    void request_fails_over_to_next_endpoint() {
         String both = "127.0.0.1:" + FreePort.next() + "," + endpoint();
 
         assertThat(kvctl("--endpoints", both, "put", "next", "1").out()).isEqualTo("OK\n");
     }
 
     @Test
-    void an_error_names_the_member_and_says_what_helps() {
-        String nobody = "127.0.0.1:" + FreePort.next();
+    void connection_error_includes_endpoint_and_hint() {
+        String closedEndpoint = "127.0.0.1:" + FreePort.next();
 
-        CommandRun failed = kvctl("--endpoints", nobody, "get", "a");
+        CommandRun failed = kvctl("--endpoints", closedEndpoint, "get", "a");
 
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.out()).isEmpty();
         assertThat(failed.err())
-                .startsWith("Error: connection refused (" + nobody + ")\n")
+                .startsWith("Error: connection refused (" + closedEndpoint + ")\n")
                 .contains("check that the member is running")
                 .doesNotContain("\tat ");
     }
 
     @Test
-    void a_command_may_be_shortened_and_is_explained_when_it_is_wrong() {
+    void abbreviated_commands_work_and_usage_errors_are_explained() {
         assertThat(kvctl("vers").out()).startsWith("kvctl version: ");
         assertThat(kvctl("get", "--nonsense", "a").err()).contains("--nonsense").contains("kvctl get --help");
         assertThat(kvctl("expalin").err()).contains("unknown command 'expalin'");
@@ -137,7 +137,7 @@ class KvctlTest {
     }
 
     @Test
-    void whoever_is_not_let_in_is_told_so_instead_of_what_members_lack() throws IOException {
+    void diagnostic_commands_report_authentication_errors_instead_of_member_failures() throws IOException {
         try (TestMember guarded = new TestMember()) {
             String at = "--endpoints=127.0.0.1:" + guarded.port();
             for (String command : List.of("user add root:secret", "user grant-role root root", "auth enable")) {
@@ -158,7 +158,7 @@ class KvctlTest {
     }
 
     @Test
-    void a_watch_tells_what_changes_from_its_revision_on() throws Exception {
+    void watch_prints_changes_from_the_start_revision() throws Exception {
         kvctl("put", "watched/1", "one");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
@@ -185,7 +185,7 @@ class KvctlTest {
 
         try {
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> out.toString(StandardCharsets.UTF_8).equals("""
                                     PUT
                                     watched/1
@@ -208,7 +208,7 @@ class KvctlTest {
     }
 
     @Test
-    void a_lock_is_kept_while_a_command_runs_and_ends_with_its_code() {
+    void lock_is_held_while_command_runs_and_returns_its_exit_code() {
         assertThat(kvctl("lock", "build", "--ttl=3600", "--", "sh", "-c", "test -n \"$ETCD_LOCK_KEY\" && exit 7")
                         .exitCode())
                 .isEqualTo(7);
@@ -217,7 +217,7 @@ class KvctlTest {
 
     @Test
     void every_command_has_an_example() {
-        assertThat(leaves(Kvctl.fullCommandLine()))
+        assertThat(leafCommands(Kvctl.fullCommandLine()))
                 .hasSizeGreaterThan(40)
                 .allSatisfy(command -> assertThat(
                                 command.getCommandSpec().usageMessage().footer())
@@ -248,17 +248,17 @@ class KvctlTest {
         assertThat(missing).isEmpty();
     }
 
-    private static List<CommandLine> leaves(CommandLine command) {
+    private static List<CommandLine> leafCommands(CommandLine command) {
         if (command.getSubcommands().isEmpty()) {
             return List.of(command);
         }
         List<CommandLine> leaves = new ArrayList<>();
-        command.getSubcommands().values().forEach(below -> leaves.addAll(leaves(below)));
+        command.getSubcommands().values().forEach(below -> leaves.addAll(leafCommands(below)));
         return leaves;
     }
 
     @Test
-    void certificates_are_shown_and_asked_for(@TempDir Path directory) throws Exception {
+    void mutual_tls_succeeds_with_certificates_and_fails_with_a_hint_without(@TempDir Path directory) throws Exception {
         Certificates certificates = new Certificates(directory, "authority");
         certificates.sign("member");
         certificates.sign("root");
@@ -266,18 +266,18 @@ class KvctlTest {
         try (TestMember encrypted = new TestMember(
                 "--listen-client-urls=https://127.0.0.1:" + port,
                 "--advertise-client-urls=https://127.0.0.1:" + port,
-                "--cert-file=" + certificates.crt("member"),
-                "--key-file=" + certificates.key("member"),
+                "--cert-file=" + certificates.certificateFile("member"),
+                "--key-file=" + certificates.keyFile("member"),
                 "--client-cert-auth",
-                "--trusted-ca-file=" + certificates.crt("authority"))) {
+                "--trusted-ca-file=" + certificates.certificateFile("authority"))) {
             assertThat(encrypted.port()).isNotEqualTo(port);
             String endpoint = "https://127.0.0.1:" + port;
 
             CommandRun trusted = kvctl(
                     "--endpoints=" + endpoint,
-                    "--cacert=" + certificates.crt("authority"),
-                    "--cert=" + certificates.crt("root"),
-                    "--key=" + certificates.key("root"),
+                    "--cacert=" + certificates.certificateFile("authority"),
+                    "--cert=" + certificates.certificateFile("root"),
+                    "--key=" + certificates.keyFile("root"),
                     "put",
                     "secret",
                     "1");

@@ -45,10 +45,10 @@ class SameAsEtcdctlTest {
     }
 
     /** One of the two clusters under comparison, with its port and most recent lease ID. */
-    private static final class Side {
+    private static final class ComparedCluster {
         private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted with TTL\\(\\d+s\\)\n");
 
-        private static final List<Pattern> IDENTITY = Stream.of(
+        private static final List<Pattern> VARIABLE_VALUES = Stream.of(
                         "\\b\\d{15,20}\\b", // decimal IDs
                         "\\b[0-9a-f]{12,16}\\b", // hexadecimal IDs, printed without leading zeros
                         "(?<=\"ttl\":|\"TTL\" : )(5\\d\\d|600)\\b", // the remaining TTL of a 600 s lease
@@ -63,7 +63,7 @@ class SameAsEtcdctlTest {
         private final String port;
         private String lease = "0";
 
-        Side(TestMember member) {
+        ComparedCluster(TestMember member) {
             port = String.valueOf(member.port());
         }
 
@@ -81,13 +81,13 @@ class SameAsEtcdctlTest {
          * Masks the values in a command's output that differ between clusters, and saves a granted lease ID for later
          * commands.
          */
-        String common(CommandRun run) {
+        String normalizeOutput(CommandRun run) {
             Matcher granted = GRANTED.matcher(run.out());
             if (granted.matches()) {
                 lease = granted.group(1);
             }
             String text = run.out();
-            for (Pattern own : IDENTITY) {
+            for (Pattern own : VARIABLE_VALUES) {
                 text = own.matcher(text).replaceAll("OWN");
             }
             // Surefire cuts a failure message off at a NUL character.
@@ -96,22 +96,22 @@ class SameAsEtcdctlTest {
     }
 
     @Test
-    void prints_and_ends_as_etcdctl_does() throws Exception {
-        String version = version();
+    void output_and_exit_codes_match_etcdctl() throws Exception {
+        String version = etcdctlVersion();
         assumeTrue(!version.isEmpty(), "etcdctl is not installed: apt-get install etcd-client");
         SoftAssertions softly = new SoftAssertions();
-        try (TestMember one = new TestMember();
+        try (TestMember first = new TestMember();
                 TestMember other = new TestMember()) {
-            Side theirs = new Side(one);
-            Side ours = new Side(other);
-            for (String text : lines()) {
+            ComparedCluster theirs = new ComparedCluster(first);
+            ComparedCluster ours = new ComparedCluster(other);
+            for (String text : readCommandLines()) {
                 Line line = Line.parse(text);
                 List<String> command = new ArrayList<>(List.of(ETCDCTL));
                 command.addAll(List.of(theirs.arguments(line)));
-                CommandRun etcdctl = CommandRun.program(theirs.environment(), line.input, command);
+                CommandRun etcdctl = CommandRun.runProgram(theirs.environment(), line.input, command);
                 CommandRun kvctl = CommandRun.kvctl(ours.environment(), line.input, ours.arguments(line));
-                String theirOutput = theirs.common(etcdctl);
-                String ourOutput = ours.common(kvctl);
+                String theirOutput = theirs.normalizeOutput(etcdctl);
+                String ourOutput = ours.normalizeOutput(kvctl);
                 if (!line.isNew || version.contains("API version: 3.6")) {
                     softly.assertThat(ourOutput).as(text).isEqualTo(theirOutput);
                 }
@@ -121,7 +121,7 @@ class SameAsEtcdctlTest {
         softly.assertAll();
     }
 
-    private static List<String> lines() throws IOException {
+    private static List<String> readCommandLines() throws IOException {
         try (InputStream in =
                 Objects.requireNonNull(SameAsEtcdctlTest.class.getResourceAsStream("/kvctl/commands.txt"))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
@@ -129,9 +129,9 @@ class SameAsEtcdctlTest {
     }
 
     /** Returns the output of {@code etcdctl version}, or an empty string if etcdctl is not installed. */
-    private static String version() throws InterruptedException {
+    private static String etcdctlVersion() throws InterruptedException {
         try {
-            return CommandRun.program(Map.of("ETCDCTL_API", "3"), "", List.of(ETCDCTL, "version"))
+            return CommandRun.runProgram(Map.of("ETCDCTL_API", "3"), "", List.of(ETCDCTL, "version"))
                     .out();
         } catch (IOException e) {
             return "";

@@ -10,25 +10,25 @@ import java.util.Map;
 /** Runs kvctl against one member, either like a script or like an interactive user. */
 public record Screen(int port) {
     /** A command's exit code, and its combined standard output and standard error. */
-    public record Shown(int exitCode, String text) {}
+    public record Output(int exitCode, String text) {}
 
     /** Runs a command without a terminal. */
-    public Shown call(String... arguments) {
+    public Output call(String... arguments) {
         return call("", false, arguments);
     }
 
     /** Runs a command on a simulated terminal, and types the given reply to its prompt. */
-    public Shown type(String answer, String... arguments) {
-        return call(answer + "\n", true, arguments);
+    public Output runInteractively(String response, String... arguments) {
+        return call(response + "\n", true, arguments);
     }
 
-    private Shown call(String input, boolean isSeen, String... arguments) {
+    private Output call(String input, boolean isTty, String... arguments) {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(shown, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
-                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out, out, isSeen, isSeen, false);
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out, out, isTty, isTty, false);
         int exitCode = Kvctl.run(
                 terminal, CommandRun.withLongTimeouts(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + port)), arguments);
-        return new Shown(exitCode, shown.toString(StandardCharsets.UTF_8));
+        return new Output(exitCode, shown.toString(StandardCharsets.UTF_8));
     }
 }

@@ -71,13 +71,15 @@ class ScreenTest {
     }
 
     /** Runs a command, types one line at each prompt, and returns the terminal output. */
-    private String type(String command, String... answers) throws Exception {
-        return typeBehind(
-                ": ", command, Stream.of(answers).map(answer -> answer + "\n").toList());
+    private String runWithReplies(String command, String... responses) throws Exception {
+        return runAndTypeAfterPrompt(
+                ": ",
+                command,
+                Stream.of(responses).map(response -> response + "\n").toList());
     }
 
     /** Runs a command, types the next keys each time {@code prompt} appears, and returns the terminal output. */
-    private String typeBehind(String prompt, String command, List<String> keys) throws Exception {
+    private String runAndTypeAfterPrompt(String prompt, String command, List<String> keys) throws Exception {
         ProcessBuilder builder = new ProcessBuilder("script", "-qec", "bin/kvctl " + command, "/dev/null")
                 .directory(home.toFile())
                 .redirectErrorStream(true);
@@ -108,27 +110,27 @@ class ScreenTest {
     }
 
     @Test
-    void tables_have_headings_that_stand_out() throws Exception {
-        assertThat(type("member list"))
+    void table_headings_are_bold_on_a_terminal() throws Exception {
+        assertThat(runWithReplies("member list"))
                 .contains("\u001b[1mID")
                 .contains("STATUS")
                 .contains("started");
     }
 
     @Test
-    void a_password_is_asked_for_and_not_shown() throws Exception {
-        String screen = type("user add alice", "s3cret", "s3cret");
+    void password_prompt_does_not_echo_input() throws Exception {
+        String screen = runWithReplies("user add alice", "s3cret", "s3cret");
 
         assertThat(screen)
                 .contains("Password of alice: ")
                 .contains("User alice created")
                 .doesNotContain("s3cret");
-        assertThat(List.of(type("user list").split("\n"))).contains("alice");
+        assertThat(List.of(runWithReplies("user list").split("\n"))).contains("alice");
     }
 
     @Test
-    void top_draws_anew_until_q_is_typed() throws Exception {
-        String screen = typeBehind("DISK FREE", "top --interval 100ms", List.of("x", "q"));
+    void top_refreshes_until_q_is_pressed() throws Exception {
+        String screen = runAndTypeAfterPrompt("DISK FREE", "top --interval 100ms", List.of("x", "q"));
 
         assertThat(screen.split("DISK FREE", -1)).hasSizeGreaterThan(2);
         assertThat(screen).contains("default  leader").doesNotContain("x\u001b");

@@ -15,7 +15,7 @@ class ServiceCommandsTest {
         return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
     }
 
-    private static String service(TestMember member, String command) {
+    private static String runServiceCommand(TestMember member, String command) {
         CommandRun run = run(member, "service " + command);
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run.out();
@@ -24,33 +24,36 @@ class ServiceCommandsTest {
     @Test
     void instances_are_registered_changed_found_and_removed() throws IOException {
         try (TestMember member = new TestMember()) {
-            service(member, "register orders 10.0.0.1:80 --id a --zone east --metadata version=2 -n prod");
-            service(member, "register orders [fd00::1]:80 --id b/1 -n prod");
-            service(member, "register cart 10.0.0.3:80");
+            runServiceCommand(member, "register orders 10.0.0.1:80 --id a --zone east --metadata version=2 -n prod");
+            runServiceCommand(member, "register orders [fd00::1]:80 --id b/1 -n prod");
+            runServiceCommand(member, "register cart 10.0.0.3:80");
 
-            assertThat(service(member, "drain orders a b/1 -n prod")).contains("Drained a", "Drained b/1");
-            assertThat(service(member, "list -A --unhealthy"))
+            assertThat(runServiceCommand(member, "drain orders a b/1 -n prod")).contains("Drained a", "Drained b/1");
+            assertThat(runServiceCommand(member, "list -A --unhealthy"))
                     .contains("orders, 0 of 2")
                     .doesNotContain("cart");
-            service(member, "undrain orders a -n prod");
-            service(member, "weight orders a --to 0.5 -n prod");
-            assertThat(service(member, "get orders -n prod"))
+            runServiceCommand(member, "undrain orders a -n prod");
+            runServiceCommand(member, "weight orders a --to 0.5 -n prod");
+            assertThat(runServiceCommand(member, "get orders -n prod"))
                     .contains("a, 10.0.0.1:80, UP, 0.5, east, 2", "[fd00::1]:80, DRAINING");
-            assertThat(service(member, "weight orders a --reset -n prod")).contains("weight 1.0");
-            assertThat(service(member, "list -A 10.0.0.3 -w table"))
+            assertThat(runServiceCommand(member, "weight orders a --reset -n prod"))
+                    .contains("weight 1.0");
+            assertThat(runServiceCommand(member, "list -A 10.0.0.3 -w table"))
                     .contains("cart", "AVAILABLE")
                     .doesNotContain("orders");
 
-            service(member, "deregister orders a b/1 --reason retired -n prod");
-            assertThat(service(member, "events orders -n prod").lines().filter(line -> line.contains("retired")))
+            runServiceCommand(member, "deregister orders a b/1 --reason retired -n prod");
+            assertThat(runServiceCommand(member, "events orders -n prod")
+                            .lines()
+                            .filter(line -> line.contains("retired")))
                     .hasSize(2);
-            assertThat(service(member, "list -n prod")).contains("orders");
+            assertThat(runServiceCommand(member, "list -n prod")).contains("orders");
             assertThat(run(member, "namespace list").out()).contains("public");
         }
     }
 
     @Test
-    void a_mistake_is_named_and_stored_text_cannot_control_the_terminal() throws IOException {
+    void service_commands_explain_errors_and_escape_control_characters() throws IOException {
         try (TestMember member = new TestMember()) {
             run(member, "service register cart 10.0.0.3:80 --id a --zone \u001b[2J");
 
@@ -68,10 +71,10 @@ class ServiceCommandsTest {
     }
 
     @Test
-    void an_address_in_place_of_an_id_gets_a_hint_with_the_id() throws IOException {
+    void address_in_place_of_an_id_gets_a_hint_with_the_id() throws IOException {
         try (TestMember member = new TestMember()) {
-            service(member, "register cart 127.0.0.3:80 --id cart-1 -n prod");
-            service(member, "register cart 127.0.0.3:81 --id cart-2 -n prod");
+            runServiceCommand(member, "register cart 127.0.0.3:80 --id cart-1 -n prod");
+            runServiceCommand(member, "register cart 127.0.0.3:81 --id cart-2 -n prod");
 
             assertThat(run(member, "service drain cart 127.0.0.3:80 -n prod").err())
                     .contains("127.0.0.3:80 is an address: use the instance ID instead: cart-1\n");
@@ -80,12 +83,12 @@ class ServiceCommandsTest {
                     .contains("use the instance ID instead: cart-1, cart-2\n");
             assertThat(run(member, "service undrain cart typo -n prod").err())
                     .contains("run 'kvctl service get cart -n prod'");
-            assertThat(service(member, "get cart -n prod")).doesNotContain("DRAINING");
+            assertThat(runServiceCommand(member, "get cart -n prod")).doesNotContain("DRAINING");
         }
     }
 
     @Test
-    void a_member_is_not_removed_for_a_replacement_with_an_invalid_url() throws IOException {
+    void member_is_not_removed_for_a_replacement_with_an_invalid_url() throws IOException {
         try (TestMember member = new TestMember()) {
             String id = run(member, "member list").out().split(",", -1)[0];
 

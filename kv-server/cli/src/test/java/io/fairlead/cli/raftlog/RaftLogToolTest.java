@@ -48,7 +48,7 @@ class RaftLogToolTest {
                 .stamp(term, index);
     }
 
-    private void writeSome(SegmentedLog log) throws IOException {
+    private void writeSampleEntries(SegmentedLog log) throws IOException {
         for (int i = 1; i <= 10; i++) {
             log.append(new Write(null, 0, List.of(entry(1, i, 900)), new HardState(1, 0xA, i - 1)));
         }
@@ -56,7 +56,7 @@ class RaftLogToolTest {
         log.sync();
     }
 
-    private Map<String, String> files() throws IOException {
+    private Map<String, String> fileFingerprints() throws IOException {
         Map<String, String> found = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(data)) {
             for (Path path : paths.filter(Files::isRegularFile).toList()) {
@@ -69,10 +69,10 @@ class RaftLogToolTest {
     }
 
     @Test
-    void stat_says_what_a_log_contains_while_its_owner_is_writing() throws IOException {
+    void stat_summarizes_a_log_that_is_open_for_writing() throws IOException {
         try (SegmentedLog log = open()) {
-            writeSome(log);
-            Map<String, String> before = files();
+            writeSampleEntries(log);
+            Map<String, String> before = fileFingerprints();
 
             assertThat(run("stat", data.toString())).isZero();
 
@@ -82,16 +82,16 @@ class RaftLogToolTest {
                     .contains("last=2:10 term=2 vote=b commit=9")
                     .contains("open")
                     .contains("member a (incarnation 7) in group 1 of cluster c1");
-            assertThat(files()).isEqualTo(before);
+            assertThat(fileFingerprints()).isEqualTo(before);
         }
     }
 
     @Test
-    void verify_says_that_all_is_well() throws IOException {
+    void verify_reports_ok_for_an_intact_log() throws IOException {
         try (SegmentedLog log = open()) {
-            writeSome(log);
+            writeSampleEntries(log);
         }
-        Map<String, String> before = files();
+        Map<String, String> before = fileFingerprints();
 
         assertThat(run("verify", data.resolve("raft/1/log").toString())).isZero();
 
@@ -99,13 +99,13 @@ class RaftLogToolTest {
                 .contains(": ok")
                 .contains("entries=1..10 lastTerm=2 term=2 vote=b")
                 .contains("closed");
-        assertThat(files()).isEqualTo(before);
+        assertThat(fileFingerprints()).isEqualTo(before);
     }
 
     @Test
-    void verify_names_file_offset_and_index_of_damage() throws IOException {
+    void verify_reports_file_offset_and_index_of_corruption() throws IOException {
         try (SegmentedLog log = open()) {
-            writeSome(log);
+            writeSampleEntries(log);
         }
         Path first = data.resolve("raft/1/log/0000000000000001.log");
         byte[] bytes = Files.readAllBytes(first);
@@ -121,9 +121,9 @@ class RaftLogToolTest {
     }
 
     @Test
-    void dump_prints_records_and_only_the_entries_asked_for() throws IOException {
+    void dump_prints_all_records_but_only_entries_in_the_index_range() throws IOException {
         try (SegmentedLog log = open()) {
-            writeSome(log);
+            writeSampleEntries(log);
             log.append(new Write(new EntryId(5, 100), 0, List.of(), new HardState(5, 0, 100)));
         }
 
@@ -141,7 +141,7 @@ class RaftLogToolTest {
     }
 
     @Test
-    void a_directory_without_a_log_is_refused() {
+    void directory_without_a_log_is_refused() {
         assertThat(run("stat", data.toString())).isEqualTo(2);
         assertThat(err.toString()).contains("contains no log");
     }

@@ -65,7 +65,7 @@ class DisasterTest {
     }
 
     @Test
-    void member_without_data_is_refused() throws Exception {
+    void forced_recovery_rejects_member_without_data() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 2)) {
             cluster.start(0);
             Awaitility.await()
@@ -82,7 +82,7 @@ class DisasterTest {
     }
 
     @Test
-    void the_last_member_goes_on_alone_and_the_others_stay_out() throws Exception {
+    void forced_recovery_keeps_survivor_data_and_excludes_old_members() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             long oldCluster = 0;
@@ -141,7 +141,7 @@ class DisasterTest {
     }
 
     @Test
-    void the_worse_of_two_survivors_is_refused_by_a_report_of_the_other() throws Exception {
+    void forced_recovery_rejects_survivor_when_another_has_a_longer_log() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             put(cluster, 0, "all");

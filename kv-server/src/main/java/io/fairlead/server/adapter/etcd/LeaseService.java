@@ -77,9 +77,9 @@ final class LeaseService {
         responder.sendResult(
                 replica.timeToLive(caller, request.getID()).thenCompose(time -> {
                     ProtoWriter response = new ProtoWriter(64, KvResult.MAX_BODY_BYTES);
-                    response.int64(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, request.getID());
-                    response.int64(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, time.remainingSeconds());
-                    response.int64(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, time.grantedSeconds());
+                    response.writeInt64(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, request.getID());
+                    response.writeInt64(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, time.remainingSeconds());
+                    response.writeInt64(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, time.grantedSeconds());
                     return request.getKeys() && time.grantedSeconds() > 0
                             ? withKeys(caller, request.getID(), response)
                             : CompletableFuture.completedFuture(result(replica.revision(), response));
@@ -90,7 +90,7 @@ final class LeaseService {
     private CompletionStage<KvResult> withKeys(Caller caller, long lease, ProtoWriter response) {
         return replica.read(caller, Need.readingKeysOf(lease), Freshness.LINEARIZABLE, Length.LONG, store -> {
             store.leaseKeys(lease, key -> {
-                response.message(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, key, 0, key.length);
+                response.writeMessage(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, key, 0, key.length);
                 return !response.hasOverflowed();
             });
             return result(store.currentRevision(), response);
@@ -104,8 +104,8 @@ final class LeaseService {
                     store.leases(Long.MIN_VALUE, lease -> {
                         if (!lease.isExpired()) {
                             int length = ProtoWriter.int64Size(LeaseStatus.ID_FIELD_NUMBER, lease.id());
-                            response.header(LeaseLeasesResponse.LEASES_FIELD_NUMBER, length);
-                            response.int64(LeaseStatus.ID_FIELD_NUMBER, lease.id());
+                            response.writeMessageHeader(LeaseLeasesResponse.LEASES_FIELD_NUMBER, length);
+                            response.writeInt64(LeaseStatus.ID_FIELD_NUMBER, lease.id());
                         }
                         return !response.hasOverflowed();
                     });

@@ -72,8 +72,8 @@ final class WatchService {
             return EMPTY;
         }
         ProtoWriter fields = new ProtoWriter(16);
-        fields.int64(WatchResponse.WATCH_ID_FIELD_NUMBER, watchId);
-        fields.bool(WatchResponse.FRAGMENT_FIELD_NUMBER, isFragment);
+        fields.writeInt64(WatchResponse.WATCH_ID_FIELD_NUMBER, watchId);
+        fields.writeBool(WatchResponse.FRAGMENT_FIELD_NUMBER, isFragment);
         return fields.toByteArray();
     }
 

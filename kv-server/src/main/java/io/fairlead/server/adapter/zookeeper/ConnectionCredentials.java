@@ -251,14 +251,14 @@ final class ConnectionCredentials implements Caller {
     }
 
     boolean canWrite(TreeWrite write) {
-        return replica.allows(this, TreeWrites.need(List.of(write)));
+        return replica.allows(this, TreeWrites.requiredPermissions(List.of(write)));
     }
 
     /** Authorizes a read through the replica, so that it is counted and audited. Throws if it is rejected. */
     void require(String path, BiPredicate<ZnodeRights, String> permission) {
         Need need = ZnodeRights.need(owners.services(), path, permission);
         try {
-            Reason.NO_AUTH.unless(replica.read(this, need, Freshness.LOCAL, Length.SHORT, store -> true)
+            Reason.NO_AUTH.throwUnless(replica.read(this, need, Freshness.LOCAL, Length.SHORT, store -> true)
                     .toCompletableFuture()
                     .getNow(false));
         } catch (CompletionException e) {

@@ -69,7 +69,7 @@ final class DataTree {
     }
 
     DataTree() {
-        TreePaths.BUILT_IN.keySet().forEach(path -> set(path, TreePaths.builtIn(path)));
+        TreePaths.BUILT_IN.keySet().forEach(path -> set(path, TreePaths.builtInNode(path)));
     }
 
     void apply(KeyValue entry, boolean isDeleted, Observer observer) {
@@ -77,7 +77,7 @@ final class DataTree {
         if (key.startsWith(TreePaths.NODES + "/")) {
             String path = key.substring(TreePaths.NODES.length());
             Znode written = isDeleted ? null : parseNode(path, entry);
-            Znode after = written == null ? TreePaths.builtIn(path) : written;
+            Znode after = written == null ? TreePaths.builtInNode(path) : written;
             if (after != null || nodes.containsKey(path)) {
                 observer.nodeChanged(path, set(path, after), after, entry.getModRevision());
             }
@@ -264,7 +264,7 @@ final class DataTree {
 
     ZnodeChildren childStats(String path, Znode node) {
         ZnodeChildren counted = childStats.get(path);
-        return counted == null ? TreePaths.firstChildren(path, node) : counted;
+        return counted == null ? TreePaths.initialChildCounts(path, node) : counted;
     }
 
     /** Whether a node has at most {@code most} descendants. */
@@ -283,7 +283,7 @@ final class DataTree {
 
     /** Returns the revision at which a connection last attached to a session, or 0 if the session has ended. */
     long attachRevision(long session) {
-        return attachRevisions.getOrDefault(TreePaths.session(session), 0L);
+        return attachRevisions.getOrDefault(TreePaths.sessionKey(session), 0L);
     }
 
     /** Returns the paths of a session's ephemeral nodes that start with a prefix. */

@@ -117,14 +117,14 @@ final class ReadHandler implements WatchTable.Watcher {
         if (isWatched) {
             watch(path, WatchTable.DATA);
         }
-        Reason.NO_NODE.unless(exists);
+        Reason.NO_NODE.throwUnless(exists);
     }
 
     private void get(int code, String path, boolean isWatched, ByteBuf out) {
         TreeView view = authorize(path, code == OpCode.GET_DATA ? ZnodeRights::mayReadIfEmpty : ZnodeRights::maySee);
         Znode node = getNode(view, path, Acls.READ);
         if (code == OpCode.GET_DATA) {
-            Reason.NO_AUTH.unless(view.showsData(path));
+            Reason.NO_AUTH.throwUnless(view.showsData(path));
             Jute.writeData(out, node);
         } else {
             writeNames(view.childNames(path), out);
@@ -153,7 +153,7 @@ final class ReadHandler implements WatchTable.Watcher {
         TreeView view = view();
         Jute.readMultiOps(in, code -> {
             int start = out.writerIndex();
-            Reason.BAD_ARGUMENTS.unless((code == OpCode.GET_DATA || code == OpCode.GET_CHILDREN)
+            Reason.BAD_ARGUMENTS.throwUnless((code == OpCode.GET_DATA || code == OpCode.GET_CHILDREN)
                     && !ZooKeeperLimits.MULTI_READ.isExceededBy(start - first));
             String path = Jute.readString(in);
             // A limit that depends on a node must not reveal the node, and filtering the children is not free.
@@ -162,7 +162,7 @@ final class ReadHandler implements WatchTable.Watcher {
             filtered[0] += node == null || view.rights().mayReadAllBelow(path)
                     ? 0
                     : view.tree().childNames(path).size();
-            Reason.BAD_ARGUMENTS.unless(filtered[0] <= MAX_FILTERED_NAMES || start == first);
+            Reason.BAD_ARGUMENTS.throwUnless(filtered[0] <= MAX_FILTERED_NAMES || start == first);
             ZooKeeperLimits.MULTI_READ_ACL_ENTRIES.check(aclEntries[0]);
             try {
                 get(code, path, in.readBoolean(), Jute.writeMultiHeader(out, code));
@@ -236,7 +236,7 @@ final class ReadHandler implements WatchTable.Watcher {
     }
 
     private void addWatch(String path, int mode, ByteBuf out) {
-        Reason.MARSHALLING_ERROR.unless(mode == 0 || mode == 1);
+        Reason.MARSHALLING_ERROR.throwUnless(mode == 0 || mode == 1);
         credentials.require(path, ZnodeRights::maySee);
         watch(path, mode == 0 ? WatchTable.PERSISTENT : WatchTable.RECURSIVE);
         out.writeInt(0);
@@ -251,7 +251,7 @@ final class ReadHandler implements WatchTable.Watcher {
             case 5 -> WatchTable.RECURSIVE;
             default -> throw new TreeException(Reason.BAD_ARGUMENTS);
         };
-        Reason.NO_WATCHER.unless(watches.has(this, path, kinds));
+        Reason.NO_WATCHER.throwUnless(watches.has(this, path, kinds));
         if (removes) {
             watches.remove(this, path, kinds);
         }

@@ -82,7 +82,8 @@ final class SessionTracker {
     }
 
     private static Session find(KvStore store, long id, ByteString password) {
-        String[] stored = valueOf(store, TreePaths.session(id)).toStringUtf8().split(" ", 2);
+        String[] stored =
+                valueOf(store, TreePaths.sessionKey(id)).toStringUtf8().split(" ", 2);
         return stored[0].equals(ConnectionCredentials.digest("SHA-256", password))
                 ? new Session(id, password, Integer.parseInt(stored[1]), 0, Login.decode(valueOf(store, ownersKey(id))))
                 : Session.EXPIRED;
@@ -110,7 +111,7 @@ final class SessionTracker {
         ByteString value = ByteString.copyFromUtf8(
                 ConnectionCredentials.digest("SHA-256", wanted.password) + " " + wanted.timeoutMillis);
         AtomicWriteRequest write = AtomicWriteRequest.newBuilder()
-                .setTxn(TxnRequest.newBuilder().addSuccess(StoreOps.put(TreePaths.session(id), value, id)))
+                .setTxn(TxnRequest.newBuilder().addSuccess(StoreOps.put(TreePaths.sessionKey(id), value, id)))
                 .setIgnoresQuota(resumes)
                 .build();
         return AtomicWrites.execute(replica, Caller.SERVER, write)
@@ -131,12 +132,12 @@ final class SessionTracker {
         ZooKeeperLimits.SESSION_OWNERS.check(all.size());
         AtomicWriteRequest write = AtomicWriteRequest.newBuilder()
                 .setTxn(TxnRequest.newBuilder()
-                        .addCompare(StoreOps.unchanged(TreePaths.session(session.id), session.attachRevision))
+                        .addCompare(StoreOps.unchanged(TreePaths.sessionKey(session.id), session.attachRevision))
                         .addSuccess(StoreOps.put(ownersKey(session.id), Login.encode(all), session.id)))
                 .setIgnoresQuota(true)
                 .build();
         return AtomicWrites.execute(replica, Caller.SERVER, write).thenApply(response -> {
-            Reason.SESSION_MOVED.unless(response.getSucceeded());
+            Reason.SESSION_MOVED.throwUnless(response.getSucceeded());
             return new Session(session.id, session.password, session.timeoutMillis, session.attachRevision, all);
         });
     }

@@ -61,7 +61,7 @@ final class TreeOps {
      */
     static CompletionStage<List<TreeWriteResult>> writeIfAllowed(
             Replica replica, TreeCache treeCache, Caller caller, TreeRequest.Builder request) {
-        Need need = TreeWrites.need(request.getWritesList());
+        Need need = TreeWrites.requiredPermissions(request.getWritesList());
         if (replica.allows(caller, need)) {
             return treeCache.write(caller, request);
         }

@@ -49,7 +49,7 @@ record TreeView(DataTree tree, ZnodeRights rights) {
         if (node == null) {
             throw new TreeException(Reason.NO_NODE);
         }
-        Reason.NO_AUTH.unless(Acls.allows(node, permissions, identities));
+        Reason.NO_AUTH.throwUnless(Acls.allows(node, permissions, identities));
         return node;
     }
 

@@ -150,12 +150,12 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions 
             return Optional.of("an ephemeral znode of the cluster has this path");
         }
         List<ZnodeAcl> acl = op.getNode().getAclList();
-        if (NodeImport.accepts(acl)) {
+        if (NodeImport.isValidAcl(acl)) {
             return Optional.empty();
         }
         // The id is left out, because that of a digest is the hash of a password.
         return Optional.of(acl.stream()
-                .filter(entry -> !NodeImport.accepts(List.of(entry)))
+                .filter(entry -> !NodeImport.isValidAcl(List.of(entry)))
                 .findFirst()
                 .map(entry -> "an ACL entry of the scheme '" + entry.getScheme() + "' is not supported")
                 .orElse("the ACL has " + acl.size() + " entries, must have 1 to " + ZooKeeperLimits.ACL_ENTRIES.max()));

@@ -51,7 +51,7 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
     /** Whether the user may know that a node exists: it is readable, or the ancestor of a readable path. */
     boolean maySee(String path) {
         return mayRead(path)
-                || rights.mayReadAny(TreePaths.below(path))
+                || rights.mayReadAny(TreePaths.descendantKeys(path))
                 || leadsToService(path)
                 || (path.equals("/") && isUser() && !rights.isAnonymous());
     }
@@ -72,7 +72,7 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
             return true;
         }
         ServiceScope scope = services.scopeOf(path);
-        return rights.mayRead(TreePaths.below(path)) && (scope == null || rights.mayRead(scope.keys()));
+        return rights.mayRead(TreePaths.descendantKeys(path)) && (scope == null || rights.mayRead(scope.keys()));
     }
 
     /** Whether the user may see a node that the server has made from the registry. */
@@ -93,8 +93,8 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
      * on that service.
      */
     private boolean namesService(String servicePath, Predicate<KeyRange> permission) {
-        return permission.test(TreePaths.below(servicePath))
-                && !permission.test(TreePaths.below(services.baseOf(servicePath)));
+        return permission.test(TreePaths.descendantKeys(servicePath))
+                && !permission.test(TreePaths.descendantKeys(services.baseOf(servicePath)));
     }
 
     private boolean mayRegister(InstanceKey instance) {
@@ -121,7 +121,7 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
                 && leadsToService(path)
                 && TreePaths.isValid(path)
                 && !rights.mayWriteAny(scope.keys())
-                && !rights.mayWriteAny(TreePaths.below(path));
+                && !rights.mayWriteAny(TreePaths.descendantKeys(path));
     }
 
     boolean mayWrite(String path) {

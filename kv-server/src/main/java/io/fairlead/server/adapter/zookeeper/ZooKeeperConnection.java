@@ -164,7 +164,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         queued.close();
         credentials.close();
         shared.watches().removeAll(reads);
-        if (shared.sessionListeners().remove(TreePaths.session(session.id()), evict)
+        if (shared.sessionListeners().remove(TreePaths.sessionKey(session.id()), evict)
                 && liveness != null
                 && liveness.needsRenewal()
                 && checkOwners()) {
@@ -204,7 +204,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
         // The client reconnects, and is then told that its session has expired.
         isClosingSession = true;
-        shared.sessionListeners().remove(TreePaths.session(session.id()), evict);
+        shared.sessionListeners().remove(TreePaths.sessionKey(session.id()), evict);
         var unused = shared.sessions().close(session.id());
         close();
         return false;
@@ -363,7 +363,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
 
     private void refuseAnonymous(int xid) {
         RefusalLog.exceeded(ZooKeeperLimits.ANONYMOUS_REQUEST, credentials.address());
-        replies.reply(xid, shared.treeCache().zxid(), out -> Reason.NO_AUTH.unless(false));
+        replies.reply(xid, shared.treeCache().zxid(), out -> Reason.NO_AUTH.throwUnless(false));
     }
 
     /** Suspends request processing until the stage completes. */
@@ -420,7 +420,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
             }
             credentials.onSessionOpened();
             liveness = new SessionLiveness(granted.timeoutMillis(), requestedAt);
-            shared.sessionListeners().put(TreePaths.session(granted.id()), evict);
+            shared.sessionListeners().put(TreePaths.sessionKey(granted.id()), evict);
         });
     }
 
@@ -471,7 +471,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                                 Jute.readString(in.skipBytes(Integer.BYTES)),
                                 requireNonNullElse(Jute.readBuffer(in), ByteString.EMPTY)),
                         isAccepted -> {
-                            replies.reply(xid, 0, out -> Reason.AUTH_FAILED.unless(isAccepted));
+                            replies.reply(xid, 0, out -> Reason.AUTH_FAILED.throwUnless(isAccepted));
                             if (!isAccepted) {
                                 close();
                             }
@@ -485,7 +485,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 });
             case OpCode.CLOSE_SESSION -> {
                 isClosingSession = true;
-                shared.sessionListeners().remove(TreePaths.session(session.id()), evict);
+                shared.sessionListeners().remove(TreePaths.sessionKey(session.id()), evict);
                 await(shared.sessions().close(session.id()), zxid -> {
                     replies.reply(xid, zxid, out -> {});
                     close();
@@ -578,7 +578,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     }
 
     private static boolean needsSpace(WriteRequest write) {
-        return TreeWrites.grow(List.of(write.treeWrite()));
+        return TreeWrites.mayGrowStore(List.of(write.treeWrite()));
     }
 
     private void fail(Throwable cause) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.ClientProgram;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.ProcessCluster;
-import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -50,7 +50,7 @@ class ConsoleTest {
         Map<String, String> environment =
                 Map.of("NODE_PATH", NODE_CLIENTS.resolve("node_modules").toString());
         assumeTrue(
-                ClientProgram.works(environment, List.of("node", "-e", "require('playwright-core')")),
+                ClientProgram.runsSuccessfully(environment, List.of("node", "-e", "require('playwright-core')")),
                 "npm's playwright-core is not installed: see .ci/run, which puts it into " + NODE_CLIENTS);
         assumeTrue(
                 Files.exists(Path.of("/usr/bin/chromium")), "there is no /usr/bin/chromium: apt-get install chromium");
@@ -58,7 +58,7 @@ class ConsoleTest {
     }
 
     @Test
-    void a_team_sees_its_own_data_and_root_manages_grants_and_tokens() throws Exception {
+    void team_sees_its_own_data_and_root_manages_grants_and_tokens() throws Exception {
         Map<String, String> environment = assumeBrowser();
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
@@ -70,38 +70,38 @@ class ConsoleTest {
                 http.send("PUT", "/config/v1/documents/" + team + ".yml?namespace=prod", content);
                 member.put("app/" + team + "/a", 0);
             }
-            String token = Teams.enable(http)
-                    .user(
+            String token = AuthFixture.enableAuth(http)
+                    .addUser(
                             "alice",
                             "write service orders* prod",
                             "write document orders* prod",
                             "read consul-key app/orders/")
-                    .role("guests", "read service <script>*")
-                    .anonymous("http", "guests")
-                    .token("laptop", "alice");
-            List<String> visit =
+                    .addRole("guests", "read service <script>*")
+                    .setAnonymousRole("http", "guests")
+                    .createToken("laptop", "alice");
+            List<String> command =
                     List.of("node", SCRIPTS.resolve("guest.js").toString(), "http://127.0.0.1:" + member.port(), token);
-            try (ClientProgram browser = new ClientProgram(environment, visit)) {
+            try (ClientProgram browser = new ClientProgram(environment, command)) {
                 awaitTasks(browser, "seeOwnKeys done");
             }
         }
     }
 
     @Test
-    void an_administrator_and_a_team_run_a_fleet_while_members_fail() throws Exception {
+    void administrator_and_team_complete_console_tasks_while_members_fail() throws Exception {
         Map<String, String> environment = assumeBrowser();
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.setOptions("--registry-check-allow=127.0.0.0/8");
             cluster.startAll();
-            int shown = (cluster.leader() + 1) % 3;
-            int first = (shown + 2) % 3;
-            int second = (shown + 1) % 3;
-            List<String> visit =
-                    new ArrayList<>(List.of("node", SCRIPTS.resolve("fleet.js").toString(), cluster.clientUrl(shown)));
-            Stream.ofNullable(System.getProperty("pictures")).forEach(visit::add);
-            Fleet fleet = new Fleet(new HttpTester(cluster.clientPort(shown)));
+            int consoleMember = (cluster.leader() + 1) % 3;
+            int first = (consoleMember + 2) % 3;
+            int second = (consoleMember + 1) % 3;
+            List<String> command = new ArrayList<>(
+                    List.of("node", SCRIPTS.resolve("fleet.js").toString(), cluster.clientUrl(consoleMember)));
+            Stream.ofNullable(System.getProperty("pictures")).forEach(command::add);
+            SampleFleet fleet = new SampleFleet(new HttpTester(cluster.clientPort(consoleMember)));
             try (fleet;
-                    ClientProgram browser = new ClientProgram(environment, visit)) {
+                    ClientProgram browser = new ClientProgram(environment, command)) {
                 awaitTasks(
                         browser,
                         "seeOverview editKeys addTeam " + DAILY_TASKS + " seeOnlyOwnData " + DAILY_TASKS
@@ -114,7 +114,7 @@ class ConsoleTest {
                 cluster.resume(second);
                 awaitTasks(browser, "replaceMember done");
             }
-            assertThat(Files.readString(cluster.logFile(shown)))
+            assertThat(Files.readString(cluster.logFile(consoleMember)))
                     .contains("service lost all instances: service=ledger namespace=prod")
                     .containsPattern("leader changed: old=n\\d new=n\\d gap_ms=\\d+")
                     .doesNotContain(" ERROR ");
@@ -122,7 +122,7 @@ class ConsoleTest {
     }
 
     @Test
-    void a_banner_reports_self_preservation_on_every_page_until_it_ends() throws Exception {
+    void banner_reports_self_preservation_on_every_page_until_it_ends() throws Exception {
         runOnOneMember("self-preservation.js", "seeBanner resumeHeartbeats endSelfPreservation done");
     }
 
@@ -134,10 +134,10 @@ class ConsoleTest {
     private void runOnOneMember(String script, String tasks) throws Exception {
         Map<String, String> environment = assumeBrowser();
         try (TestMember member = new TestMember()) {
-            List<String> visit = new ArrayList<>(
+            List<String> command = new ArrayList<>(
                     List.of("node", SCRIPTS.resolve(script).toString(), "http://127.0.0.1:" + member.port()));
-            Stream.ofNullable(System.getProperty("pictures")).forEach(visit::add);
-            try (ClientProgram browser = new ClientProgram(environment, visit)) {
+            Stream.ofNullable(System.getProperty("pictures")).forEach(command::add);
+            try (ClientProgram browser = new ClientProgram(environment, command)) {
                 awaitTasks(browser, tasks);
             }
         }
@@ -157,7 +157,7 @@ class ConsoleTest {
     }
 
     @Test
-    void every_sentence_is_there_in_chinese() throws IOException {
+    void every_console_string_has_a_chinese_translation() throws IOException {
         String chinese = Files.readString(PAGES.resolve("chinese.js"));
         List<String> missing = new ArrayList<>();
         try (Stream<Path> files = Files.list(PAGES)) {
@@ -174,10 +174,10 @@ class ConsoleTest {
     }
 
     @Test
-    void the_first_page_is_small_and_nothing_else_can_run_on_it() throws IOException, URISyntaxException {
+    void start_page_is_small_and_has_a_strict_content_security_policy() throws IOException, URISyntaxException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
-            Answer index = http.send("GET", "/ui/");
+            HttpResult index = http.send("GET", "/ui/");
 
             assertThat(header(index, "content-security-policy"))
                     .contains("default-src 'none'", "script-src 'self' 'sha256-")
@@ -188,7 +188,7 @@ class ConsoleTest {
             int bytes = 0;
             List<String> files = new ArrayList<>(List.of("style.css", "main.js", "overview.js"));
             for (int i = 0; i < files.size(); i++) {
-                Answer file = http.send("GET", "/ui/" + files.get(i));
+                HttpResult file = http.send("GET", "/ui/" + files.get(i));
                 assertThat(file.status()).as(files.get(i)).isEqualTo(200);
                 bytes += file.body().length();
                 IMPORT.matcher(file.body())
@@ -204,17 +204,20 @@ class ConsoleTest {
     }
 
     @Test
-    void it_can_have_a_port_of_its_own_or_none() throws IOException {
+    void console_can_use_a_separate_port_or_be_disabled() throws IOException {
         int port = FreePort.next();
         try (TestMember member = new TestMember("--console-port=" + port)) {
             assertThat(new HttpTester(member.port()).send("GET", "/ui/").status())
                     .isEqualTo(404);
-            HttpTester own = new HttpTester(port);
-            assertThat(header(own.send("GET", "/", "", "accept", "text/html"), "location"))
+            HttpTester consoleClient = new HttpTester(port);
+            assertThat(header(consoleClient.send("GET", "/", "", "accept", "text/html"), "location"))
                     .isEqualTo("./ui/");
-            assertThat(own.send("GET", "/ui/").status()).isEqualTo(200);
-            assertThat(own.send("GET", "/cluster/v1/members").status()).isEqualTo(200);
-            assertThat(own.send("POST", "/v3/maintenance/status", "{}").status())
+            assertThat(consoleClient.send("GET", "/ui/").status()).isEqualTo(200);
+            assertThat(consoleClient.send("GET", "/cluster/v1/members").status())
+                    .isEqualTo(200);
+            assertThat(consoleClient
+                            .send("POST", "/v3/maintenance/status", "{}")
+                            .status())
                     .isEqualTo(200);
         }
         try (TestMember member = new TestMember("--console-port=-1")) {
@@ -223,7 +226,7 @@ class ConsoleTest {
         }
     }
 
-    private static String header(Answer answer, String name) {
-        return answer.headers().firstValue(name).orElse("");
+    private static String header(HttpResult response, String name) {
+        return response.headers().firstValue(name).orElse("");
     }
 }

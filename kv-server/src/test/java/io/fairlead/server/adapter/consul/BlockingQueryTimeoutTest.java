@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 class BlockingQueryTimeoutTest {
     private final HttpTester http;
     private final WebRoutes routes = new WebRoutes();
-    private final HeldWorker worker = new HeldWorker();
+    private final QueueingWorker worker = new QueueingWorker();
 
     BlockingQueryTimeoutTest(EmbeddedKv kv) {
         http = AdapterSupport.http(kv.members().get(0));
@@ -52,43 +52,43 @@ class BlockingQueryTimeoutTest {
                         store -> new SelfPreservation(rules, new SystemClock(), store))
                 .toCompletableFuture()
                 .join();
-        Registry registry = new Registry(replica, Clock.systemUTC(), new HeldWorker(), 2, rules, selfPreservation);
+        Registry registry = new Registry(replica, Clock.systemUTC(), new QueueingWorker(), 2, rules, selfPreservation);
         new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS).addTo(routes);
         eventually(() -> assertThat(get("/v1/catalog/services", Map.of()).join().status())
                 .isEqualTo(200));
     }
 
     @Test
-    void a_catalog_query_returns_a_new_index_with_a_new_instance() throws InterruptedException {
-        Responses responses = timeOutAround("/v1/health/service/added", () -> register("added"));
+    void catalog_query_returns_a_new_index_with_a_new_instance() throws InterruptedException {
+        Responses responses = writeDuringQueryTimeout("/v1/health/service/added", () -> register("added"));
 
         assertThat(body(responses.after)).contains("added");
         assertThat(index(responses.after)).isGreaterThan(index(responses.before));
     }
 
     @Test
-    void a_catalog_query_returns_a_new_index_without_a_removed_instance() throws InterruptedException {
+    void catalog_query_returns_a_new_index_without_a_removed_instance() throws InterruptedException {
         register("removed");
-        Responses responses =
-                timeOutAround("/v1/catalog/services", () -> http.send("PUT", "/v1/agent/service/deregister/removed"));
+        Responses responses = writeDuringQueryTimeout(
+                "/v1/catalog/services", () -> http.send("PUT", "/v1/agent/service/deregister/removed"));
 
         assertThat(body(responses.after)).doesNotContain("removed");
         assertThat(index(responses.after)).isGreaterThan(index(responses.before));
     }
 
     @Test
-    void a_catalog_query_keeps_its_index_if_another_service_changes() throws InterruptedException {
+    void catalog_query_keeps_its_index_if_another_service_changes() throws InterruptedException {
         register("stable");
-        Responses responses = timeOutAround("/v1/health/service/stable", () -> register("other"));
+        Responses responses = writeDuringQueryTimeout("/v1/health/service/stable", () -> register("other"));
 
         assertThat(body(responses.after)).isEqualTo(body(responses.before));
         assertThat(index(responses.after)).isEqualTo(index(responses.before));
     }
 
     @Test
-    void a_key_query_returns_a_new_index_with_a_new_value() throws InterruptedException {
+    void key_query_returns_a_new_index_with_a_new_value() throws InterruptedException {
         new ConsulCalls(http).put("key", "1");
-        Responses responses = timeOutAround("/v1/kv/key", () -> new ConsulCalls(http).put("key", "2"));
+        Responses responses = writeDuringQueryTimeout("/v1/kv/key", () -> new ConsulCalls(http).put("key", "2"));
 
         assertThat(body(responses.after)).isNotEqualTo(body(responses.before));
         assertThat(index(responses.after)).isGreaterThan(index(responses.before));
@@ -97,7 +97,7 @@ class BlockingQueryTimeoutTest {
     private record Responses(WebResponse before, WebResponse after) {}
 
     /** Holds back the task that times out a query until {@code write} has been applied. */
-    private Responses timeOutAround(String path, Runnable write) throws InterruptedException {
+    private Responses writeDuringQueryTimeout(String path, Runnable write) throws InterruptedException {
         WebResponse before = get(path, Map.of()).join();
         CompletableFuture<WebResponse> blocked = get(path, Map.of("index", "" + index(before), "wait", "1ns"));
         Runnable timeout = worker.tasks.take();
@@ -140,7 +140,7 @@ class BlockingQueryTimeoutTest {
     }
 
     /** Collects tasks instead of running them. */
-    private static final class HeldWorker implements Worker {
+    private static final class QueueingWorker implements Worker {
         private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
         @Override

@@ -44,8 +44,8 @@ final class ComparedServer {
      * index changed since the last identical request.
      */
     ObjectNode send(Request request) {
-        String path = fill(request.path());
-        String[] parts = exchange(request.host(), request.method(), path, fill(request.body()));
+        String path = fillPlaceholders(request.path());
+        String[] parts = sendRawRequest(request.host(), request.method(), path, fillPlaceholders(request.body()));
         List<String> head = parts[0].lines().toList();
         ObjectNode response =
                 Json.MAPPER.createObjectNode().put("status", head.get(0).split(" ", -1)[1]);
@@ -78,12 +78,12 @@ final class ComparedServer {
         JsonNode body = parse(text);
         // Consul's order of these lists is random, or a side effect of how it stores and filters them.
         if (request.path().startsWith("session/") && body.isArray()) {
-            body = sorted(body, one -> one.path("ID").asText());
+            body = sorted(body, entry -> entry.path("ID").asText());
         } else if (request.path().matches("health/service/.*[?&]passing.*")) {
             body = sorted(
                     body,
-                    one -> one.at("/Node/Node").asText() + " "
-                            + one.at("/Service/ID").asText());
+                    entry -> entry.at("/Node/Node").asText() + " "
+                            + entry.at("/Service/ID").asText());
         } else if (request.path().startsWith("health/checks/")) {
             body = sorted(body, ComparedServer::checkName);
         } else if (request.path().startsWith("agent/health/")
@@ -107,19 +107,19 @@ final class ComparedServer {
 
     /** Destroys all sessions and forgets all indexes. */
     void reset(String host) {
-        sessions.forEach(id -> exchange(host, "PUT", "session/destroy/" + id, ""));
+        sessions.forEach(id -> sendRawRequest(host, "PUT", "session/destroy/" + id, ""));
         sessions.clear();
         indexes.clear();
     }
 
     /** Replaces {@code <session 0>} with the newest session, and {@code <index KEY>} with the key's ModifyIndex. */
-    private String fill(String text) {
+    private String fillPlaceholders(String text) {
         return PLACEHOLDER.matcher(text).replaceAll(found -> {
             if (found.group(1).equals("session")) {
                 int position = sessions.size() - 1 - Integer.parseInt(found.group(2));
                 return position < 0 ? UNKNOWN_SESSION : sessions.get(position);
             }
-            return parse(exchange("127.0.0.1", "GET", "kv/" + found.group(2), "")[1])
+            return parse(sendRawRequest("127.0.0.1", "GET", "kv/" + found.group(2), "")[1])
                     .at("/0/ModifyIndex")
                     .asText("0");
         });
@@ -137,7 +137,7 @@ final class ComparedServer {
      * Sends an HTTP request and returns the response's headers and body. Uses a raw socket, because Java 17's HTTP
      * client cannot choose its local address.
      */
-    private String[] exchange(String host, String method, String path, String body) {
+    private String[] sendRawRequest(String host, String method, String path, String body) {
         InetSocketAddress server = addressForHost.apply(host);
         try (Socket socket = new Socket(server.getAddress(), server.getPort(), InetAddress.getByName(host), 0)) {
             socket.setSoTimeout(30_000);

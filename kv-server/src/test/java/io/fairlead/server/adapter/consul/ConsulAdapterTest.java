@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.net.InetAddress;
@@ -34,25 +34,25 @@ class ConsulAdapterTest {
     }
 
     private void register(String json) {
-        Answer answer = http.send("PUT", "/v1/agent/service/register", json);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        HttpResult response = http.send("PUT", "/v1/agent/service/register", json);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
     private JsonNode get(String path) {
-        Answer answer = http.send("GET", path);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer.json();
+        HttpResult response = http.send("GET", path);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response.json();
     }
 
-    private List<String> passing(String service) {
+    private List<String> passingInstanceIds(String service) {
         List<String> ids = new ArrayList<>();
         get("/v1/health/service/" + service + "?passing=1")
                 .forEach(entry -> ids.add(entry.at("/Service/ID").asText()));
         return ids;
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        Awaitility.await(what)
+    private static void await(String description, BooleanSupplier condition) {
+        Awaitility.await(description)
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(50))
                 .until(condition::getAsBoolean);
@@ -61,10 +61,10 @@ class ConsulAdapterTest {
     // Service registration and health checks
 
     @Test
-    void a_service_passes_while_it_says_so_and_is_still_known_when_it_does_not() {
+    void service_becomes_critical_but_stays_registered_when_its_ttl_check_expires() {
         register("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Port\":80,\"Tags\":[\"v1\"],"
                 + "\"Meta\":{\"zone\":\"a\"},\"Check\":{\"TTL\":\"1h\"},\"Checks\":null}");
-        assertThat(passing("orders")).isEmpty();
+        assertThat(passingInstanceIds("orders")).isEmpty();
 
         assertThat(http.send("PUT", "/v1/agent/check/pass/service:o1?note=fine").status())
                 .isEqualTo(200);
@@ -78,22 +78,22 @@ class ConsulAdapterTest {
 
         register("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Check\":{\"TTL\":\"2s\"}}");
         http.send("PUT", "/v1/agent/check/pass/service:o1");
-        await("the TTL check expires", () -> passing("orders").isEmpty());
-        JsonNode silent = get("/v1/health/service/orders").get(0);
-        assertThat(silent.at("/Checks/1/Status").asText()).isEqualTo("critical");
-        assertThat(silent.at("/Checks/1/Output").asText()).startsWith("TTL expired");
+        await("the TTL check expires", () -> passingInstanceIds("orders").isEmpty());
+        JsonNode expired = get("/v1/health/service/orders").get(0);
+        assertThat(expired.at("/Checks/1/Status").asText()).isEqualTo("critical");
+        assertThat(expired.at("/Checks/1/Output").asText()).startsWith("TTL expired");
 
         // Retry, because the short TTL can expire again between the two requests.
         eventually(() -> {
             http.send("PUT", "/v1/agent/check/pass/service:o1");
-            assertThat(passing("orders")).containsExactly("o1");
+            assertThat(passingInstanceIds("orders")).containsExactly("o1");
         });
         http.send("PUT", "/v1/agent/service/deregister/o1");
         assertThat(get("/v1/health/service/orders")).isEmpty();
     }
 
     @Test
-    void a_service_that_says_that_it_fails_gets_nothing_through_any_door() {
+    void service_with_a_critical_check_is_unavailable_in_the_native_api_too() {
         register(
                 "{\"Name\":\"carts\",\"Address\":\"10.0.0.2\",\"Port\":80,\"Check\":{\"TTL\":\"1m\",\"Status\":\"passing\"}}");
         assertThat(get("/registry/v1/services/carts")
@@ -115,16 +115,16 @@ class ConsulAdapterTest {
     }
 
     @Test
-    void what_comes_by_another_door_is_there_too() {
+    void instance_registered_through_the_native_api_is_visible_to_consul_clients() {
         http.send("PUT", "/registry/v1/services/Pay/instances/p1", "{\"host\":\"10.0.0.3\",\"port\":90}");
 
-        assertThat(passing("pay")).containsExactly("p1");
+        assertThat(passingInstanceIds("pay")).containsExactly("p1");
         assertThat(get("/v1/catalog/services").has("Pay")).isTrue();
         assertThat(get("/v1/agent/services").at("/p1/Address").asText()).isEqualTo("10.0.0.3");
     }
 
     @Test
-    void members_ask_a_service_that_wants_it() throws Exception {
+    void http_check_follows_the_status_code_of_the_service() throws Exception {
         AtomicInteger status = new AtomicInteger(500);
         HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.createContext("/health", exchange -> {
@@ -136,33 +136,33 @@ class ConsulAdapterTest {
         try {
             register("{\"Name\":\"web\",\"Address\":\"127.0.0.1\",\"Port\":" + port
                     + ",\"Check\":{\"HTTP\":\"http://127.0.0.1:" + port + "/health\",\"Interval\":\"1s\"}}");
-            assertThat(passing("web")).isEmpty();
+            assertThat(passingInstanceIds("web")).isEmpty();
             status.set(200);
-            await("the HTTP check passes", () -> passing("web").contains("web"));
+            await("the HTTP check passes", () -> passingInstanceIds("web").contains("web"));
 
             status.set(500);
 
-            await("the HTTP check fails", () -> passing("web").isEmpty());
+            await("the HTTP check fails", () -> passingInstanceIds("web").isEmpty());
         } finally {
             service.stop(0);
         }
     }
 
     @Test
-    void maintenance_takes_a_service_out_and_says_why() {
+    void maintenance_mode_makes_a_service_unavailable_and_reports_the_reason() {
         register("{\"Name\":\"search\",\"Address\":\"10.0.0.4\"}");
 
         http.send("PUT", "/v1/agent/service/maintenance/search?enable=true&reason=new%20disk");
 
-        assertThat(passing("search")).isEmpty();
+        assertThat(passingInstanceIds("search")).isEmpty();
         assertThat(get("/v1/health/checks/search").get(0).path("Notes").asText())
                 .isEqualTo("new disk");
         http.send("PUT", "/v1/agent/service/maintenance/search?enable=false");
-        assertThat(passing("search")).containsExactly("search");
+        assertThat(passingInstanceIds("search")).containsExactly("search");
     }
 
     @Test
-    void filters_and_tags_choose() {
+    void instances_are_selected_by_filter_and_tag() {
         register(
                 "{\"Name\":\"api\",\"ID\":\"a1\",\"Address\":\"10.0.0.1\",\"Tags\":[\"green\",\"eu\"],\"Meta\":{\"v\":\"1\"}}");
         register(
@@ -180,56 +180,56 @@ class ConsulAdapterTest {
     // Blocking queries
 
     @Test
-    void who_waits_for_a_service_hears_of_it_and_of_no_other() throws Exception {
+    void blocking_service_query_returns_only_when_that_service_changes() throws Exception {
         register("{\"Name\":\"known\",\"Address\":\"10.0.0.1\"}");
-        Answer now = http.send("GET", "/v1/health/service/later");
+        HttpResult now = http.send("GET", "/v1/health/service/later");
         String index = now.headers().firstValue("X-Consul-Index").orElseThrow();
-        CompletableFuture<Answer> waits = CompletableFuture.supplyAsync(
+        CompletableFuture<HttpResult> blocked = CompletableFuture.supplyAsync(
                 () -> http.send("GET", "/v1/health/service/later?wait=60s&index=" + index));
         register("{\"Name\":\"known\",\"Address\":\"10.0.0.2\"}");
-        Answer nothing = http.send("GET", "/v1/health/service/later?wait=100ms&index=" + index);
-        assertThat(nothing.headers().firstValue("X-Consul-Index")).contains(index);
-        assertThat(waits).isNotDone();
+        HttpResult unchanged = http.send("GET", "/v1/health/service/later?wait=100ms&index=" + index);
+        assertThat(unchanged.headers().firstValue("X-Consul-Index")).contains(index);
+        assertThat(blocked).isNotDone();
 
         register("{\"Name\":\"later\",\"Address\":\"10.0.0.3\"}");
 
-        Answer changed = waits.get();
+        HttpResult changed = blocked.get();
         assertThat(changed.json()).hasSize(1);
         assertThat(Long.parseLong(changed.headers().firstValue("X-Consul-Index").orElseThrow()))
                 .isGreaterThan(Long.parseLong(index));
     }
 
     @Test
-    void who_waits_for_a_key_hears_of_it_and_of_its_end() throws Exception {
-        Answer missing = http.send("GET", "/v1/kv/awaited");
+    void blocking_key_query_returns_when_the_key_is_created_or_deleted() throws Exception {
+        HttpResult missing = http.send("GET", "/v1/kv/awaited");
         assertThat(missing.status()).isEqualTo(404);
         String index = missing.headers().firstValue("X-Consul-Index").orElseThrow();
-        CompletableFuture<Answer> waits =
+        CompletableFuture<HttpResult> blocked =
                 CompletableFuture.supplyAsync(() -> http.send("GET", "/v1/kv/awaited?wait=60s&index=" + index));
 
         http.send("PUT", "/v1/kv/awaited", "1");
 
-        String next = waits.get().headers().firstValue("X-Consul-Index").orElseThrow();
-        assertThat(waits.get().status()).isEqualTo(200);
-        waits = CompletableFuture.supplyAsync(() -> http.send("GET", "/v1/kv/awaited?wait=60s&index=" + next));
+        String next = blocked.get().headers().firstValue("X-Consul-Index").orElseThrow();
+        assertThat(blocked.get().status()).isEqualTo(200);
+        blocked = CompletableFuture.supplyAsync(() -> http.send("GET", "/v1/kv/awaited?wait=60s&index=" + next));
         http.send("DELETE", "/v1/kv/awaited");
-        assertThat(waits.get().status()).isEqualTo(404);
+        assertThat(blocked.get().status()).isEqualTo(404);
     }
 
     // Keys, sessions and transactions
 
-    private static String decoded(JsonNode key) {
+    private static String decodeValue(JsonNode key) {
         return new String(Base64.getDecoder().decode(key.path("Value").asText()), UTF_8);
     }
 
     @Test
-    void keys_are_those_of_etcd_with_flags_beside_them() {
+    void consul_keys_keep_their_flags_and_are_readable_through_the_etcd_api() {
         http.send("PUT", "/v1/kv/app/a::b,c?flags=16210313421097356768", "x y");
         http.send("PUT", "/v1/kv/app/d/e", "2");
         http.send("PUT", "/v1/kv/apple", "3");
 
         JsonNode key = get("/v1/kv/app/a::b,c").get(0);
-        assertThat(decoded(key)).isEqualTo("x y");
+        assertThat(decodeValue(key)).isEqualTo("x y");
         assertThat(key.path("Flags").bigIntegerValue()).isEqualTo("16210313421097356768");
         assertThat(get("/v1/kv/app/?recurse")).hasSize(2);
         assertThat(get("/v1/kv/app/?keys&separator=/").toString()).isEqualTo("[\"app/a::b,c\",\"app/d/\"]");
@@ -246,20 +246,20 @@ class ConsulAdapterTest {
     }
 
     @Test
-    void the_keys_of_the_server_itself_are_not_there() {
+    void system_keys_are_hidden_and_not_writable() {
         register("{\"Name\":\"hidden\",\"Address\":\"10.0.0.1\"}");
         http.send("PUT", "/v1/kv/seen", "1");
 
         assertThat(get("/v1/kv/?keys").toString()).contains("seen").doesNotContain("@sys");
         http.send("DELETE", "/v1/kv/?recurse");
 
-        assertThat(passing("hidden")).containsExactly("hidden");
+        assertThat(passingInstanceIds("hidden")).containsExactly("hidden");
         assertThat(http.send("PUT", "/v1/kv/@sys/registry/instances/x", "1").status())
                 .isEqualTo(400);
     }
 
     @Test
-    void of_two_who_compare_one_is_first() {
+    void compare_and_set_succeeds_only_with_the_current_index() {
         assertThat(http.send("PUT", "/v1/kv/one?cas=0", "a").body()).isEqualTo("true");
         assertThat(http.send("PUT", "/v1/kv/one?cas=0", "b").body()).isEqualTo("false");
         long index = get("/v1/kv/one").get(0).path("ModifyIndex").asLong();
@@ -271,16 +271,16 @@ class ConsulAdapterTest {
         assertThat(http.send("DELETE", "/v1/kv/one?cas=" + index).body()).isEqualTo("false");
     }
 
-    private String session(String json) {
-        Answer answer = http.send("PUT", "/v1/session/create", json);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer.json().path("ID").asText();
+    private String createSession(String json) {
+        HttpResult response = http.send("PUT", "/v1/session/create", json);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response.json().path("ID").asText();
     }
 
     @Test
-    void a_lock_has_one_holder_until_he_lets_go() {
-        String ann = session("{\"Name\":\"ann\",\"TTL\":\"1h\"}");
-        String ben = session("{\"Name\":\"ben\",\"TTL\":\"1h\"}");
+    void lock_is_exclusive_until_released() {
+        String ann = createSession("{\"Name\":\"ann\",\"TTL\":\"1h\"}");
+        String ben = createSession("{\"Name\":\"ben\",\"TTL\":\"1h\"}");
 
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=" + ann, "ann").body()).isEqualTo("true");
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=" + ben, "ben").body()).isEqualTo("false");
@@ -294,9 +294,9 @@ class ConsulAdapterTest {
     }
 
     @Test
-    void a_lock_rests_when_its_holder_is_destroyed() {
-        String ann = session("{\"TTL\":\"1h\",\"LockDelay\":\"1s\",\"Behavior\":\"delete\"}");
-        String ben = session("{}");
+    void destroying_a_session_starts_the_lock_delay() {
+        String ann = createSession("{\"TTL\":\"1h\",\"LockDelay\":\"1s\",\"Behavior\":\"delete\"}");
+        String ben = createSession("{}");
         http.send("PUT", "/v1/kv/resting?acquire=" + ann, "ann");
 
         long startNanos = System.nanoTime();
@@ -316,7 +316,7 @@ class ConsulAdapterTest {
     }
 
     @Test
-    void a_transaction_does_all_or_says_everything_that_is_against_it() {
+    void transaction_is_atomic_and_reports_all_failed_operations() {
         String two = Base64.getEncoder().encodeToString("2".getBytes(UTF_8));
         String steps = "[{\"KV\":{\"Verb\":\"set\",\"Key\":\"t/a\",\"Value\":\"" + two + "\"}},"
                 + "{\"KV\":{\"Verb\":\"get\",\"Key\":\"t/a\"}}]";
@@ -324,18 +324,18 @@ class ConsulAdapterTest {
         JsonNode done = http.send("PUT", "/v1/txn", steps).json();
 
         assertThat(done.at("/Results/0/KV/Value").isNull()).isTrue();
-        assertThat(decoded(done.at("/Results/1/KV"))).isEqualTo("2");
+        assertThat(decodeValue(done.at("/Results/1/KV"))).isEqualTo("2");
         assertThat(done.at("/Results/1/KV/ModifyIndex").asLong())
                 .isEqualTo(get("/v1/kv/t/a").get(0).path("ModifyIndex").asLong());
 
-        Answer refused = http.send(
+        HttpResult rejected = http.send(
                 "PUT",
                 "/v1/txn",
                 "[{\"KV\":{\"Verb\":\"delete\",\"Key\":\"t/a\"}},{\"KV\":{\"Verb\":\"get\",\"Key\":\"t/none\"}},"
                         + "{\"KV\":{\"Verb\":\"check-index\",\"Key\":\"t/none\",\"Index\":5}}]");
-        assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.json().path("Errors")).hasSize(2);
-        assertThat(refused.json().at("/Errors/0/What").asText()).isEqualTo("key \"t/none\" doesn't exist");
+        assertThat(rejected.status()).isEqualTo(409);
+        assertThat(rejected.json().path("Errors")).hasSize(2);
+        assertThat(rejected.json().at("/Errors/0/What").asText()).isEqualTo("key \"t/none\" doesn't exist");
         assertThat(get("/v1/kv/t/a")).hasSize(1);
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedMember;
 import java.util.Base64;
 import java.util.List;
@@ -16,77 +16,77 @@ import java.util.stream.IntStream;
 
 /** A test client for Consul's key and session API on one member. */
 public record ConsulCalls(HttpTester http) {
-    static ConsulCalls at(EmbeddedMember member) {
+    static ConsulCalls forMember(EmbeddedMember member) {
         return new ConsulCalls(AdapterSupport.http(member));
     }
 
     /** Creates a session; single quotes in the JSON stand for double quotes. */
-    public String session(String json) {
-        return ok(http.send("PUT", "/v1/session/create", json.replace('\'', '"')))
+    public String createSession(String json) {
+        return assertOk(http.send("PUT", "/v1/session/create", json.replace('\'', '"')))
                 .path("ID")
                 .asText();
     }
 
-    public void destroy(String session) {
-        assertThat(ok(http.send("PUT", "/v1/session/destroy/" + session)).asBoolean())
+    public void destroySession(String session) {
+        assertThat(assertOk(http.send("PUT", "/v1/session/destroy/" + session)).asBoolean())
                 .isTrue();
     }
 
     public boolean put(String keyAndQuery, String value) {
-        return ok(http.send("PUT", "/v1/kv/" + keyAndQuery, value)).asBoolean();
+        return assertOk(http.send("PUT", "/v1/kv/" + keyAndQuery, value)).asBoolean();
     }
 
     boolean delete(String keyAndQuery) {
-        return ok(http.send("DELETE", "/v1/kv/" + keyAndQuery)).asBoolean();
+        return assertOk(http.send("DELETE", "/v1/kv/" + keyAndQuery)).asBoolean();
     }
 
-    Answer get(String keyAndQuery) {
+    HttpResult get(String keyAndQuery) {
         return http.send("GET", "/v1/kv/" + keyAndQuery);
     }
 
-    public JsonNode entry(String key) {
-        return ok(get(key)).get(0);
+    public JsonNode getEntry(String key) {
+        return assertOk(get(key)).get(0);
     }
 
-    Answer txn(String... steps) {
+    HttpResult txn(String... steps) {
         return http.send("PUT", "/v1/txn", "[" + String.join(",", steps) + "]");
     }
 
     /** Returns the keys with a prefix, read through the etcd API. */
-    JsonNode stored(String prefix) {
+    JsonNode readStoredKeys(String prefix) {
         String end = prefix.substring(0, prefix.length() - 1) + (char) (prefix.charAt(prefix.length() - 1) + 1);
         String range = "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64(prefix), base64(end));
-        return ok(http.send("POST", "/v3/kv/range", range)).path("kvs");
+        return assertOk(http.send("POST", "/v3/kv/range", range)).path("kvs");
     }
 
-    static String step(String verb, String key) {
-        return step(verb, key, "");
+    static String txnOperation(String verb, String key) {
+        return txnOperation(verb, key, "");
     }
 
-    static String step(String verb, String key, String session) {
+    static String txnOperation(String verb, String key, String session) {
         return "{\"KV\":{\"Verb\":\"%s\",\"Key\":\"%s\",\"Session\":\"%s\"}}".formatted(verb, key, session);
     }
 
-    static String set(String key, String value) {
+    static String setOperation(String key, String value) {
         return "{\"KV\":{\"Verb\":\"set\",\"Key\":\"%s\",\"Value\":\"%s\"}}".formatted(key, base64(value));
     }
 
-    static String decoded(JsonNode entry) {
+    static String decodeValue(JsonNode entry) {
         JsonNode value = entry.has("value") ? entry.get("value") : entry.get("Value");
         return value.isNull() ? "" : new String(Base64.getDecoder().decode(value.asText()), UTF_8);
     }
 
-    static long indexOf(Answer answer) {
-        return Long.parseLong(answer.headers().firstValue("X-Consul-Index").orElseThrow());
+    static long indexOf(HttpResult response) {
+        return Long.parseLong(response.headers().firstValue("X-Consul-Index").orElseThrow());
     }
 
-    static JsonNode ok(Answer answer) {
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer.json();
+    static JsonNode assertOk(HttpResult response) {
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response.json();
     }
 
     /** Runs tasks on a thread each, and returns their results in order. */
-    public static <T> List<T> concurrently(int count, IntFunction<T> task) {
+    public static <T> List<T> runConcurrently(int count, IntFunction<T> task) {
         List<CompletableFuture<T>> running = IntStream.range(0, count)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> task.apply(i), run -> new Thread(run).start()))
                 .toList();

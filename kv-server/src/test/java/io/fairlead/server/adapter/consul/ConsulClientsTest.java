@@ -45,10 +45,10 @@ class ConsulClientsTest {
     }
 
     private static EmbeddedMember follower(EmbeddedKv kv) {
-        return AdapterSupport.other(kv, AdapterSupport.leader(kv));
+        return AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
     }
 
-    private static List<String> addresses(ConsulClient client, String service) {
+    private static List<String> passingAddresses(ConsulClient client, String service) {
         Response<List<HealthService>> found = client.getHealthServices(
                 service,
                 HealthServicesRequest.newBuilder()
@@ -62,7 +62,7 @@ class ConsulClientsTest {
     }
 
     @Test
-    void consul_api_registers_finds_and_locks(EmbeddedKv kv) {
+    void consul_api_client_keeps_its_service_keys_and_lock_after_failover(EmbeddedKv kv) {
         EmbeddedMember member = follower(kv);
         ConsulClient client = client(member);
         NewService service = new NewService();
@@ -89,7 +89,7 @@ class ConsulClientsTest {
         Awaitility.await("the remaining members serve requests")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() -> addresses(client, "orders").equals(List.of("10.0.0.1:8080")));
+                .until(() -> passingAddresses(client, "orders").equals(List.of("10.0.0.1:8080")));
         client.agentCheckPass("service:orders-1");
         assertThat(client.getKVValue("config/orders").getValue().getDecodedValue())
                 .isEqualTo("{\"a\": 1}");
@@ -100,15 +100,15 @@ class ConsulClientsTest {
                         .getValue())
                 .containsKey("orders");
         client.agentServiceDeregister("orders-1");
-        assertThat(addresses(client, "orders")).isEmpty();
+        assertThat(passingAddresses(client, "orders")).isEmpty();
     }
 
-    private static <T> T get(Future<T> future) throws Exception {
+    private static <T> T awaitResult(Future<T> future) throws Exception {
         return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void vertx_watches_a_service_and_changes_keys_together(EmbeddedKv kv) throws Exception {
+    void vertx_client_watches_a_service_and_runs_a_transaction(EmbeddedKv kv) throws Exception {
         Vertx vertx = Vertx.vertx();
         ConsulClientOptions options = new ConsulClientOptions()
                 .setHost("127.0.0.1")
@@ -126,32 +126,33 @@ class ConsulClientsTest {
                 })
                 .start();
         try {
-            get(client.registerService(new ServiceOptions()
+            awaitResult(client.registerService(new ServiceOptions()
                     .setName("carts")
                     .setId("carts-1")
                     .setAddress("10.0.0.2")
                     .setPort(80)
                     .setCheckOptions(new CheckOptions().setTtl("600s"))));
-            get(client.passCheck("service:carts-1"));
+            awaitResult(client.passCheck("service:carts-1"));
 
             Awaitility.await("the watch reports the instance")
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> List.of("carts-1").equals(seen.poll()));
-            assertThat(get(client.healthServiceNodes("carts", true)).getList()).hasSize(1);
+            assertThat(awaitResult(client.healthServiceNodes("carts", true)).getList())
+                    .hasSize(1);
 
-            TxnResponse done = get(client.transaction(new TxnRequest()
+            TxnResponse done = awaitResult(client.transaction(new TxnRequest()
                     .addOperation(new TxnKVOperation()
                             .setKey("carts/limit")
                             .setValue("5")
                             .setType(TxnKVVerb.SET))
                     .addOperation(new TxnKVOperation().setKey("carts/limit").setType(TxnKVVerb.GET))));
             assertThat(done.getErrors()).isEmpty();
-            assertThat(get(client.getValue("carts/limit")).getValue()).isEqualTo("5");
+            assertThat(awaitResult(client.getValue("carts/limit")).getValue()).isEqualTo("5");
         } finally {
             watch.stop();
-            get(client.deregisterService("carts-1"));
+            awaitResult(client.deregisterService("carts-1"));
             client.close();
-            get(vertx.close());
+            awaitResult(vertx.close());
         }
     }
 }

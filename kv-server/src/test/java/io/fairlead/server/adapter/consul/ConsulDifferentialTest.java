@@ -55,9 +55,9 @@ class ConsulDifferentialTest {
             List<ComparedServer> both = List.of(consul, fairlead);
             both.forEach(ConsulDifferentialTest::awaitHosts);
             for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-                run(seed, new RandomConsulRequests(seed, member.name()), consul, fairlead);
+                compareRandomRequests(seed, new RandomConsulRequests(seed, member.name()), consul, fairlead);
                 both.forEach(server -> {
-                    RandomConsulRequests.cleanUp().forEach(server::send);
+                    RandomConsulRequests.cleanupRequests().forEach(server::send);
                     server.reset(HOSTS.get(0));
                 });
             }
@@ -82,7 +82,8 @@ class ConsulDifferentialTest {
         });
     }
 
-    private void run(int seed, RandomConsulRequests requests, ComparedServer consul, ComparedServer fairlead) {
+    private void compareRandomRequests(
+            int seed, RandomConsulRequests requests, ComparedServer consul, ComparedServer fairlead) {
         Map<Request, JsonNode> lastBodies = new HashMap<>();
         for (int step = 0; step < REQUESTS; step++) {
             Request request = requests.next();

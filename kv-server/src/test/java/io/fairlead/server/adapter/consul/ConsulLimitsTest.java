@@ -1,15 +1,15 @@
 package io.fairlead.server.adapter.consul;
 
-import static io.fairlead.server.adapter.consul.ConsulCalls.ok;
-import static io.fairlead.server.adapter.consul.ConsulCalls.set;
-import static io.fairlead.server.adapter.consul.ConsulCalls.step;
+import static io.fairlead.server.adapter.consul.ConsulCalls.assertOk;
+import static io.fairlead.server.adapter.consul.ConsulCalls.setOperation;
+import static io.fairlead.server.adapter.consul.ConsulCalls.txnOperation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
@@ -36,21 +36,21 @@ class ConsulLimitsTest {
     private final Replica replica;
 
     ConsulLimitsTest(EmbeddedKv kv) {
-        consul = ConsulCalls.at(kv.members().get(0));
+        consul = ConsulCalls.forMember(kv.members().get(0));
         http = consul.http();
         replica = kv.members().get(0).server().replica();
         memory = replica.memory();
     }
 
-    private MemoryBudget.Account fillBudget() {
+    private MemoryBudget.Account exhaustMemoryBudget() {
         MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES);
         account.charge(memory.maxBytes() - memory.bytes(MemoryBudget.Use.RESPONSES) - (256 << 10));
         return account;
     }
 
-    private void store(String key, String value) {
+    private void putEtcdKey(String key, String value) {
         Base64.Encoder base64 = Base64.getEncoder();
-        ok(http.send(
+        assertOk(http.send(
                 "POST",
                 "/v3/kv/put",
                 ConsulMetadata.toJson(Map.of(
@@ -61,37 +61,38 @@ class ConsulLimitsTest {
     }
 
     @Test
-    void a_tree_is_streamed_while_a_transaction_on_it_is_refused_without_effect() {
+    void without_memory_recursive_get_is_streamed_and_get_tree_transaction_is_rejected() {
         List<String> keys = List.of("tree/a", "tree/b/1", "tree/b/2", "tree/c", "tree/d/1");
         keys.forEach(key -> consul.put(key + "?flags=" + key.length(), "x".repeat(key.equals("tree/c") ? 1 : 60_000)));
-        MemoryBudget.Account full = fillBudget();
+        MemoryBudget.Account full = exhaustMemoryBudget();
         try (full) {
-            JsonNode entries = ok(consul.get("tree/?recurse"));
+            JsonNode entries = assertOk(consul.get("tree/?recurse"));
             assertThat(entries.findValuesAsText("Key")).isEqualTo(keys);
             assertThat(entries.findValuesAsText("Flags")).containsExactly("6", "8", "8", "6", "8");
-            assertThat(ConsulCalls.decoded(entries.get(4))).hasSize(60_000);
+            assertThat(ConsulCalls.decodeValue(entries.get(4))).hasSize(60_000);
             assertThat(consul.get("tree/?keys&separator=/").body())
                     .isEqualTo("[\"tree/a\",\"tree/b/\",\"tree/c\",\"tree/d/\"]");
 
-            Answer refused = consul.txn(set("beside", "1"), step("get-tree", "tree/"));
-            assertThat(refused.status()).isEqualTo(503);
-            assertThat(refused.body()).contains("memory_budget_bytes");
+            HttpResult rejected = consul.txn(setOperation("beside", "1"), txnOperation("get-tree", "tree/"));
+            assertThat(rejected.status()).isEqualTo(503);
+            assertThat(rejected.body()).contains("memory_budget_bytes");
             assertThat(consul.get("beside").status()).isEqualTo(404);
         }
-        assertThat(ok(consul.txn(set("beside", "1"), step("get-tree", "tree/"))).path("Results"))
+        assertThat(assertOk(consul.txn(setOperation("beside", "1"), txnOperation("get-tree", "tree/")))
+                        .path("Results"))
                 .hasSize(6);
     }
 
     @Test
-    void an_import_above_a_quota_writes_nothing() {
+    void import_above_a_quota_writes_nothing() {
         String export = IntStream.range(0, 130)
                 .mapToObj(i -> "{\"key\":\"quota/" + i + "\",\"value\":\"eA==\"}")
                 .collect(Collectors.joining(",", "[", "]"));
         consul.put("quota/old", "x");
-        store("@sys/limits/prefix/quota/", "keys=130");
+        putEtcdKey("@sys/limits/prefix/quota/", "keys=130");
 
         assertThat(http.send("POST", "/v1/import?apply", export).body()).contains("130 keys below");
-        assertThat(consul.stored("quota/")).hasSize(1);
+        assertThat(consul.readStoredKeys("quota/")).hasSize(1);
 
         consul.delete("quota/old");
         assertThat(http.send("POST", "/v1/import?apply", export).body()).contains("130 new", "Imported");
@@ -135,9 +136,9 @@ class ConsulLimitsTest {
     }
 
     @Test
-    void a_toml_tree_needs_memory_from_the_budget_but_a_heartbeat_does_not() {
+    void exhausted_memory_budget_rejects_toml_parsing_but_not_heartbeats() {
         http.send("PUT", "/v1/agent/service/register", "{\"Name\":\"indexed\",\"Check\":{\"TTL\":\"1h\"}}");
-        MemoryBudget.Account full = fillBudget();
+        MemoryBudget.Account full = exhaustMemoryBudget();
         try (full) {
             assertThat(http.send("PUT", "/config/v1/documents/a.toml", "a=[" + "1,".repeat(10_000) + "]")
                             .body())
@@ -149,7 +150,7 @@ class ConsulLimitsTest {
     }
 
     @Test
-    void a_catalog_list_is_streamed_if_there_is_no_memory_to_keep_it() {
+    void catalog_list_is_streamed_if_there_is_no_memory_to_keep_it() {
         for (int i = 0; i < 20; i++) {
             String service = ConsulMetadata.toJson(Map.of(
                     "Name",
@@ -164,11 +165,11 @@ class ConsulLimitsTest {
                     .isEmpty();
         }
         JsonNode streamed;
-        MemoryBudget.Account full = fillBudget();
+        MemoryBudget.Account full = exhaustMemoryBudget();
         try (full) {
-            streamed = ok(http.send("GET", "/v1/health/service/wide"));
+            streamed = assertOk(http.send("GET", "/v1/health/service/wide"));
         }
-        assertThat(streamed).hasSize(20).isEqualTo(ok(http.send("GET", "/v1/health/service/wide?format=other")));
+        assertThat(streamed).hasSize(20).isEqualTo(assertOk(http.send("GET", "/v1/health/service/wide?format=other")));
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isGreaterThan(160_000);
     }
 
@@ -190,27 +191,27 @@ class ConsulLimitsTest {
         assertThat(http.send("PUT", "/v1/agent/check/pass/service:sound").status())
                 .isEqualTo(200);
         for (String list : List.of("catalog/services", "health/state/any", "agent/services", "agent/checks")) {
-            assertThat(ok(http.send("GET", "/v1/" + list)).toString()).contains("sound");
+            assertThat(assertOk(http.send("GET", "/v1/" + list)).toString()).contains("sound");
         }
-        assertThat(ok(http.send("GET", "/v1/health/service/odd"))).hasSize(values.size());
+        assertThat(assertOk(http.send("GET", "/v1/health/service/odd"))).hasSize(values.size());
     }
 
     @Test
     void malformed_sessions_flags_and_locks_affect_only_themselves() {
-        ok(http.send("PUT", "/v1/catalog/register", "{\"Node\":\"here\",\"Address\":\"192.0.2.1\"}"));
-        String sound = consul.session("{'Node':'here','Checks':[],'Behavior':'delete'}");
-        consul.put("marked?acquire=" + sound, "1");
-        store(KvLayout.SESSIONS + "odd", "{}");
-        store(KvLayout.LAST_WRITE + "marked", "null");
-        store(KvLayout.LOCK_HOLDER + "@sys/reserved", sound);
+        assertOk(http.send("PUT", "/v1/catalog/register", "{\"Node\":\"here\",\"Address\":\"192.0.2.1\"}"));
+        String validSession = consul.createSession("{'Node':'here','Checks':[],'Behavior':'delete'}");
+        consul.put("marked?acquire=" + validSession, "1");
+        putEtcdKey(KvLayout.SESSIONS + "odd", "{}");
+        putEtcdKey(KvLayout.LAST_WRITE + "marked", "null");
+        putEtcdKey(KvLayout.LOCK_HOLDER + "@sys/reserved", validSession);
 
-        assertThat(ok(http.send("GET", "/v1/session/node/here")).findValuesAsText("ID"))
-                .containsExactly(sound);
+        assertThat(assertOk(http.send("GET", "/v1/session/node/here")).findValuesAsText("ID"))
+                .containsExactly(validSession);
         assertThat(http.send("GET", "/v1/session/info/odd").body()).contains("malformed");
-        assertThat(consul.entry("marked?recurse").path("Session").asText()).isEqualTo(sound);
-        consul.destroy("odd");
-        consul.destroy(sound);
-        assertThat(consul.stored(KvLayout.SESSIONS)).isEmpty();
+        assertThat(consul.getEntry("marked?recurse").path("Session").asText()).isEqualTo(validSession);
+        consul.destroySession("odd");
+        consul.destroySession(validSession);
+        assertThat(consul.readStoredKeys(KvLayout.SESSIONS)).isEmpty();
         assertThat(consul.get("marked").status()).isEqualTo(404);
     }
 }

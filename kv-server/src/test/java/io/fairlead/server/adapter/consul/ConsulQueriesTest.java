@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.io.IOException;
@@ -32,23 +32,23 @@ class ConsulQueriesTest {
     }
 
     @Test
-    void a_hash_waits_for_another_definition() {
+    void hash_based_blocking_query_returns_when_the_service_definition_changes() {
         register("{'Name':'hashed','Port':1}");
-        String asked = "/v1/agent/service/hashed?hash="
+        String path = "/v1/agent/service/hashed?hash="
                 + http.send("GET", "/v1/agent/service/hashed")
                         .json()
                         .path("ContentHash")
                         .asText();
-        CompletableFuture<Answer> blocked = CompletableFuture.supplyAsync(() -> http.send("GET", asked));
+        CompletableFuture<HttpResult> blocked = CompletableFuture.supplyAsync(() -> http.send("GET", path));
         register("{'Name':'hashed','Port':1}");
-        assertThat(http.send("GET", asked + "&wait=200ms").json().path("Port").asInt())
+        assertThat(http.send("GET", path + "&wait=200ms").json().path("Port").asInt())
                 .isEqualTo(1);
         register("{'Name':'hashed','Port':2}");
         assertThat(blocked.join().json().path("Port").asInt()).isEqualTo(2);
     }
 
     @Test
-    void filters_have_patterns_and_look_into_lists() {
+    void filters_support_regular_expressions_and_list_fields() {
         register("{'Name':'filtered','ID':'web-1'}");
         register("{'Name':'filtered','ID':'db-1','Check':{'TTL':'1m'}}");
         String path = "/v1/health/service/filtered?filter=";
@@ -84,7 +84,7 @@ class ConsulQueriesTest {
     }
 
     @Test
-    void an_export_is_shown_before_it_is_imported() {
+    void import_only_previews_unless_apply_is_set() {
         String export =
                 "\uFEFF[{'key':'moved/','flags':0,'value':''},\r\n{'key':'moved/a','flags':16210313421097356768,'value':'MQ=='}]"
                         .replace('\'', '"');
@@ -94,7 +94,7 @@ class ConsulQueriesTest {
         http.send("POST", "/v1/import?apply", export);
         http.send("PUT", "/v1/kv/unrelated", "1");
 
-        Answer key = http.send("GET", "/v1/kv/moved/a");
+        HttpResult key = http.send("GET", "/v1/kv/moved/a");
         assertThat(key.body()).contains("\"Flags\":16210313421097356768,\"Value\":\"MQ==\"");
         assertThat(key.headers().firstValue("X-Consul-Index"))
                 .contains(key.json().at("/0/ModifyIndex").asText());

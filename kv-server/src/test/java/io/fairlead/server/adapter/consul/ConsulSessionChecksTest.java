@@ -3,7 +3,7 @@ package io.fairlead.server.adapter.consul;
 import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import org.junit.jupiter.api.Tag;
@@ -15,16 +15,16 @@ class ConsulSessionChecksTest {
     private final ConsulCalls consul;
 
     ConsulSessionChecksTest(EmbeddedKv kv) {
-        consul = ConsulCalls.at(kv.members().get(0));
+        consul = ConsulCalls.forMember(kv.members().get(0));
     }
 
-    private Answer send(String path, String json) {
+    private HttpResult send(String path, String json) {
         return consul.http().send("PUT", "/v1/" + path, json.replace('\'', '"'));
     }
 
     private void put(String path, String json) {
-        Answer answer = send(path, json);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        HttpResult response = send(path, json);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
     private void register(String service, String ttl) {
@@ -32,15 +32,16 @@ class ConsulSessionChecksTest {
     }
 
     private void lock(String key, String session) {
-        assertThat(consul.put(key + "?acquire=" + consul.session(session), "")).isTrue();
+        assertThat(consul.put(key + "?acquire=" + consul.createSession(session), ""))
+                .isTrue();
     }
 
     private boolean isHeld(String key) {
-        return consul.entry(key).has("Session");
+        return consul.getEntry(key).has("Session");
     }
 
     @Test
-    void a_failed_check_frees_the_lock_before_the_report_is_answered() {
+    void failing_a_check_releases_the_lock_before_the_request_returns() {
         register("db", "5m");
         lock("leader", "{'Checks':['serfHealth','service:db']}");
         put("agent/check/warn/service:db", "");
@@ -49,7 +50,7 @@ class ConsulSessionChecksTest {
         put("agent/check/fail/service:db", "");
 
         assertThat(isHeld("leader")).isFalse();
-        assertThat(consul.put("leader?acquire=" + consul.session("{}"), ""))
+        assertThat(consul.put("leader?acquire=" + consul.createSession("{}"), ""))
                 .as("during the lock delay")
                 .isFalse();
         assertThat(send("session/create", "{'Checks':['service:db']}").body())
@@ -57,7 +58,7 @@ class ConsulSessionChecksTest {
     }
 
     @Test
-    void a_removed_service_ends_only_the_sessions_that_depend_on_it() {
+    void removed_service_ends_only_the_sessions_that_depend_on_it() {
         register("gone", "5m");
         lock("bound", "{'ServiceChecks':[{'ID':'service:gone'}],'TTL':'1h'}");
         lock("free", "{}");
@@ -68,11 +69,11 @@ class ConsulSessionChecksTest {
 
         assertThat(isHeld("bound")).isFalse();
         assertThat(isHeld("free")).isTrue();
-        assertThat(consul.stored(KvLayout.BINDINGS)).isEmpty();
+        assertThat(consul.readStoredKeys(KvLayout.BINDINGS)).isEmpty();
     }
 
     @Test
-    void a_removed_node_ends_its_sessions() {
+    void removed_node_ends_its_sessions() {
         put("catalog/register", "{'Node':'outside','Address':'192.0.2.1'}");
         assertThat(send("session/create", "{'Node':'outside'}").body())
                 .isEqualTo("Missing check 'serfHealth' registration");
@@ -86,7 +87,7 @@ class ConsulSessionChecksTest {
 
     @Test
     @Tag("extended")
-    void an_expired_check_frees_the_lock() {
+    void expired_check_frees_the_lock() {
         register("silent", "3s");
         lock("expiring", "{'ServiceChecks':[{'ID':'service:silent'}]}");
 

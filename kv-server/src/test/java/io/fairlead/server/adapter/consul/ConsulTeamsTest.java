@@ -1,10 +1,10 @@
 package io.fairlead.server.adapter.consul;
 
 import static io.fairlead.server.AdapterSupport.eventually;
-import static io.fairlead.server.Teams.as;
+import static io.fairlead.server.AuthFixture.basicAuth;
+import static io.fairlead.server.adapter.consul.ConsulCalls.assertOk;
 import static io.fairlead.server.adapter.consul.ConsulCalls.indexOf;
-import static io.fairlead.server.adapter.consul.ConsulCalls.ok;
-import static io.fairlead.server.adapter.consul.ConsulCalls.step;
+import static io.fairlead.server.adapter.consul.ConsulCalls.txnOperation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,9 +16,9 @@ import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.Teams;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class ConsulTeamsTest {
 
     private static TestMember member;
     private static HttpTester http;
-    private static Teams teams;
+    private static AuthFixture teams;
     private static Path auditLog;
     private static String sessionWithoutOwner;
 
@@ -52,19 +52,19 @@ class ConsulTeamsTest {
         member = new TestMember(
                 "--audit-log-path=" + auditLog, "--enable-v2", "--bcrypt-cost=4", "--consul-key-prefix=/kv/");
         http = new HttpTester(member.port());
-        sessionWithoutOwner = new ConsulCalls(http).session("{'TTL':'600s'}");
+        sessionWithoutOwner = new ConsulCalls(http).createSession("{'TTL':'600s'}");
         new ConsulCalls(http).put("b/old?acquire=" + sessionWithoutOwner, "");
-        teams = Teams.enable(http)
-                .user("a", "write service a-*")
-                .user("b", "write service b-*")
-                .user("discovers", "write service d-*", "read service *")
-                .user("ka", "write consul-key a/")
-                .user("kb", "write consul-key b/")
-                .user("reader", "read service *", "read consul-key *")
-                .role("public", "read service public-*", "read consul-key public/")
-                .anonymous("consul", "public")
-                .anonymous("etcd-v2", "public");
-        permit("old", "READWRITE", "@sys/consul/");
+        teams = AuthFixture.enableAuth(http)
+                .addUser("a", "write service a-*")
+                .addUser("b", "write service b-*")
+                .addUser("discovers", "write service d-*", "read service *")
+                .addUser("ka", "write consul-key a/")
+                .addUser("kb", "write consul-key b/")
+                .addUser("reader", "read service *", "read consul-key *")
+                .addRole("public", "read service public-*", "read consul-key public/")
+                .setAnonymousRole("consul", "public")
+                .setAnonymousRole("etcd-v2", "public");
+        addUserWithPermission("old", "READWRITE", "@sys/consul/");
         teams.grant("old", "write consul-key old/");
     }
 
@@ -73,17 +73,17 @@ class ConsulTeamsTest {
         member.close();
     }
 
-    private static void permit(String newUser, String type, String prefix) {
+    private static void addUserWithPermission(String newUser, String type, String prefix) {
         String end = prefix.substring(0, prefix.length() - 1) + "0";
-        teams.user(newUser)
-                .call(
+        teams.addUser(newUser)
+                .sendAsRoot(
                         "POST",
                         "/v3/auth/role/grant",
-                        json("{'name':'%s','perm':{'permType':'%s','key':'%s','range_end':'%s'}}")
+                        toDoubleQuotes("{'name':'%s','perm':{'permType':'%s','key':'%s','range_end':'%s'}}")
                                 .formatted(newUser, type, base64(prefix), base64(end)));
     }
 
-    private static String json(String text) {
+    private static String toDoubleQuotes(String text) {
         return text.replace('\'', '"');
     }
 
@@ -91,36 +91,41 @@ class ConsulTeamsTest {
         return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
     }
 
-    private static Answer get(String[] who, String path) {
-        return http.send("GET", path, "", who);
+    private static HttpResult get(String[] credentials, String path) {
+        return http.send("GET", path, "", credentials);
     }
 
-    private static Answer put(String[] who, String path) {
-        return put(who, path, "");
+    private static HttpResult put(String[] credentials, String path) {
+        return put(credentials, path, "");
     }
 
-    private static Answer put(String[] who, String path, String body) {
-        return http.send("PUT", path, json(body), who);
+    private static HttpResult put(String[] credentials, String path, String body) {
+        return http.send("PUT", path, toDoubleQuotes(body), credentials);
     }
 
-    private static void register(String[] who, String service, String id) {
+    private static void register(String[] credentials, String service, String id) {
         assertThat(put(
-                                who,
+                                credentials,
                                 "/v1/agent/service/register",
                                 "{'Name':'" + service + "','ID':'" + id + "','Check':{'TTL':'600s'}}")
                         .status())
                 .isEqualTo(200);
     }
 
-    private static String lock(String[] who, String key) {
-        String session =
-                ok(put(who, "/v1/session/create", "{'TTL':'600s'}")).path("ID").asText();
-        assertThat(put(who, "/v1/kv/" + key + "?acquire=" + session).body()).contains("true");
+    private static String lock(String[] credentials, String key) {
+        String session = assertOk(put(credentials, "/v1/session/create", "{'TTL':'600s'}"))
+                .path("ID")
+                .asText();
+        assertThat(put(credentials, "/v1/kv/" + key + "?acquire=" + session).body())
+                .contains("true");
         return session;
     }
 
-    private static String holder(String key) {
-        return ok(get(teams.root(), "/v1/kv/" + key)).get(0).path("Session").asText();
+    private static String lockHolder(String key) {
+        return assertOk(get(teams.rootHeader(), "/v1/kv/" + key))
+                .get(0)
+                .path("Session")
+                .asText();
     }
 
     private static ConsulClient client() {
@@ -128,9 +133,9 @@ class ConsulTeamsTest {
     }
 
     @Test
-    void a_client_with_one_service_grant_manages_its_service_by_id() {
-        register(as("b"), "b-hidden", "b-hidden");
-        String token = teams.token("a-client", "a");
+    void client_with_one_service_grant_manages_its_service_by_id() {
+        register(basicAuth("b"), "b-hidden", "b-hidden");
+        String token = teams.createToken("a-client", "a");
         NewService.Check check = new NewService.Check();
         check.setTtl("600s");
         NewService service = new NewService();
@@ -141,28 +146,31 @@ class ConsulTeamsTest {
         client().agentServiceRegister(service, token);
         client().agentCheckPass("service:shop-1", null, token);
 
-        assertThat(ok(get(as("a"), "/v1/health/service/a-shop?passing"))).hasSize(1);
+        assertThat(assertOk(get(basicAuth("a"), "/v1/health/service/a-shop?passing")))
+                .hasSize(1);
         assertThat(client().getCatalogServices(CatalogServicesRequest.newBuilder()
                                 .setToken(token)
                                 .build())
                         .getValue())
                 .containsKey("a-shop")
                 .doesNotContainKey("b-hidden");
-        assertThat(put(as("a"), "/v1/agent/service/maintenance/shop-1?enable=true")
+        assertThat(put(basicAuth("a"), "/v1/agent/service/maintenance/shop-1?enable=true")
                         .status())
                 .isEqualTo(200);
-        assertThat(ok(get(as("a"), "/v1/health/service/a-shop?passing"))).isEmpty();
+        assertThat(assertOk(get(basicAuth("a"), "/v1/health/service/a-shop?passing")))
+                .isEmpty();
         client().agentServiceDeregister("shop-1", token);
-        assertThat(ok(get(teams.root(), "/v1/health/service/a-shop"))).isEmpty();
+        assertThat(assertOk(get(teams.rootHeader(), "/v1/health/service/a-shop")))
+                .isEmpty();
     }
 
     @Test
-    void a_client_with_one_key_grant_takes_and_releases_a_lock() {
-        String token = teams.token("ka-client", "ka");
-        NewSession wanted = new NewSession();
-        wanted.setTtl("600s");
+    void client_with_one_key_grant_takes_and_releases_a_lock() {
+        String token = teams.createToken("ka-client", "ka");
+        NewSession request = new NewSession();
+        request.setTtl("600s");
         String session =
-                client().sessionCreate(wanted, QueryParams.DEFAULT, token).getValue();
+                client().sessionCreate(request, QueryParams.DEFAULT, token).getValue();
         PutParams acquire = new PutParams();
         acquire.setAcquireSession(session);
 
@@ -172,46 +180,53 @@ class ConsulTeamsTest {
                         .getValue()
                         .getId())
                 .isEqualTo(session);
-        assertThat(get(as("ka"), "/v1/session/list").body()).contains(session);
-        assertThat(put(as("ka"), "/v1/kv/a/leader?release=" + session).body()).contains("true");
+        assertThat(get(basicAuth("ka"), "/v1/session/list").body()).contains(session);
+        assertThat(put(basicAuth("ka"), "/v1/kv/a/leader?release=" + session).body())
+                .contains("true");
         client().sessionDestroy(session, QueryParams.DEFAULT, token);
-        assertThat(ok(get(teams.root(), "/v1/session/info/" + session))).isEmpty();
+        assertThat(assertOk(get(teams.rootHeader(), "/v1/session/info/" + session)))
+                .isEmpty();
     }
 
     @Test
     void only_a_node_grant_affects_the_instances_of_other_teams_on_a_node() {
-        teams.user("hosts", "write node shared-*");
+        teams.addUser("hosts", "write node shared-*");
         String register = "/v1/catalog/register";
-        ok(put(as("b"), register, "{'Node':'shared-1','Address':'10.0.0.2','Service':{'Service':'b-shared'}}"));
-        ok(put(
-                as("a"),
+        assertOk(put(
+                basicAuth("b"), register, "{'Node':'shared-1','Address':'10.0.0.2','Service':{'Service':'b-shared'}}"));
+        assertOk(put(
+                basicAuth("a"),
                 register,
                 "{'Node':'shared-1','Address':'10.0.0.1','Service':{'Service':'a-shared','ID':'b-shared'}}"));
         String failing = "{'Node':'shared-1','SkipNodeUpdate':true,'Check':{'Name':'dead'}}";
 
         assertThat(List.of(
-                        put(as("a"), register, failing),
-                        put(as("a"), register, "{'Node':'shared-1','Address':'10.0.0.1'}"),
-                        put(as("a"), "/v1/catalog/deregister", "{'Node':'shared-1'}"),
-                        put(as("a"), "/v1/txn", "[{'Node':{'Verb':'delete','Node':{'Node':'shared-1'}}}]"),
-                        put(as("a"), "/v1/agent/maintenance?enable=true"),
-                        put(as("a"), "/v1/agent/check/register", "{'Name':'dead','TTL':'1m'}")))
-                .extracting(Answer::status)
+                        put(basicAuth("a"), register, failing),
+                        put(basicAuth("a"), register, "{'Node':'shared-1','Address':'10.0.0.1'}"),
+                        put(basicAuth("a"), "/v1/catalog/deregister", "{'Node':'shared-1'}"),
+                        put(basicAuth("a"), "/v1/txn", "[{'Node':{'Verb':'delete','Node':{'Node':'shared-1'}}}]"),
+                        put(basicAuth("a"), "/v1/agent/maintenance?enable=true"),
+                        put(basicAuth("a"), "/v1/agent/check/register", "{'Name':'dead','TTL':'1m'}")))
+                .extracting(HttpResult::status)
                 .containsOnly(403);
         String passing = "/v1/health/service/b-shared?passing";
-        assertThat(ok(get(as("b"), passing)).at("/0/Node/Address").asText()).isEqualTo("10.0.0.2");
+        assertThat(assertOk(get(basicAuth("b"), passing)).at("/0/Node/Address").asText())
+                .isEqualTo("10.0.0.2");
 
-        ok(put(as("hosts"), register, failing));
-        assertThat(ok(get(as("b"), passing))).isEmpty();
-        ok(put(as("hosts"), "/v1/catalog/deregister", "{'Node':'shared-1'}"));
-        assertThat(ok(get(as("b"), "/v1/catalog/service/b-shared"))).isEmpty();
+        assertOk(put(basicAuth("hosts"), register, failing));
+        assertThat(assertOk(get(basicAuth("b"), passing))).isEmpty();
+        assertOk(put(basicAuth("hosts"), "/v1/catalog/deregister", "{'Node':'shared-1'}"));
+        assertThat(assertOk(get(basicAuth("b"), "/v1/catalog/service/b-shared")))
+                .isEmpty();
     }
 
     @Test
     void catalog_lists_are_filtered_even_if_a_response_is_cached() {
-        register(as("b"), "b-secret", "b-secret");
-        register(teams.root(), "public-web", "public-web");
-        String node = ok(get(as("a"), "/v1/agent/self")).at("/Config/NodeName").asText();
+        register(basicAuth("b"), "b-secret", "b-secret");
+        register(teams.rootHeader(), "public-web", "public-web");
+        String node = assertOk(get(basicAuth("a"), "/v1/agent/self"))
+                .at("/Config/NodeName")
+                .asText();
         for (String list : List.of(
                 "catalog/services",
                 "catalog/service/b-secret",
@@ -222,38 +237,39 @@ class ConsulTeamsTest {
                 "agent/checks",
                 "agent/health/service/name/b-secret")) {
             String path = "/v1/" + list;
-            assertThat(get(as("reader"), path).body()).as(path).contains("b-secret");
-            Answer filtered = get(as("a"), path);
+            assertThat(get(basicAuth("reader"), path).body()).as(path).contains("b-secret");
+            HttpResult filtered = get(basicAuth("a"), path);
             assertThat(filtered.body()).as(path).doesNotContain("b-secret");
             assertThat(filtered.headers().firstValue(FILTERED)).as(path).hasValue("true");
             assertThat(get(ANONYMOUS, path).body()).as(path).doesNotContain("b-secret");
-            assertThat(get(as("b"), path).body()).as(path).contains("b-secret");
-            assertThat(get(teams.root(), path).headers().firstValue(FILTERED)).isEmpty();
+            assertThat(get(basicAuth("b"), path).body()).as(path).contains("b-secret");
+            assertThat(get(teams.rootHeader(), path).headers().firstValue(FILTERED))
+                    .isEmpty();
         }
-        Answer open = get(ANONYMOUS, "/v1/catalog/services");
+        HttpResult open = get(ANONYMOUS, "/v1/catalog/services");
         assertThat(open.body()).contains("public-web");
         assertThat(open.headers().firstValue(FILTERED)).isEmpty();
         for (String call : List.of("service/deregister/b-secret", "check/pass/service:b-secret")) {
-            assertThat(put(as("a"), "/v1/agent/" + call).status()).isEqualTo(404);
+            assertThat(put(basicAuth("a"), "/v1/agent/" + call).status()).isEqualTo(404);
             assertThat(put(ANONYMOUS, "/v1/agent/" + call).status()).isEqualTo(404);
-            assertThat(put(as("reader"), "/v1/agent/" + call).status()).isEqualTo(403);
+            assertThat(put(basicAuth("reader"), "/v1/agent/" + call).status()).isEqualTo(403);
         }
     }
 
     @Test
     void another_team_cannot_take_over_an_id() {
-        String[] owner = as("discovers");
-        register(as("b"), "b-web", "web-1");
+        String[] owner = basicAuth("discovers");
+        register(basicAuth("b"), "b-web", "web-1");
         register(owner, "d-web", "web-1");
-        register(as("a"), "a-web", "web-1");
+        register(basicAuth("a"), "a-web", "web-1");
 
         assertThat(put(owner, "/v1/agent/check/pass/service:web-1").status()).isEqualTo(200);
 
-        assertThat(ok(get(owner, "/v1/health/service/d-web?passing"))).hasSize(1);
-        assertThat(ok(get(owner, "/v1/health/service/b-web?passing"))).isEmpty();
-        assertThat(get(teams.root(), "/v1/agent/service/web-1").body()).contains("b-web");
+        assertThat(assertOk(get(owner, "/v1/health/service/d-web?passing"))).hasSize(1);
+        assertThat(assertOk(get(owner, "/v1/health/service/b-web?passing"))).isEmpty();
+        assertThat(get(teams.rootHeader(), "/v1/agent/service/web-1").body()).contains("b-web");
         assertThat(get(owner, "/v1/agent/service/web-1").body()).contains("d-web");
-        assertThat(ok(get(owner, "/v1/agent/services")).path("web-1").toString())
+        assertThat(assertOk(get(owner, "/v1/agent/services")).path("web-1").toString())
                 .contains("d-web");
         assertThat(put(owner, "/v1/agent/service/deregister/web-1").status()).isEqualTo(200);
         assertThat(put(owner, "/v1/agent/check/pass/service:web-1").status()).isEqualTo(404);
@@ -263,153 +279,171 @@ class ConsulTeamsTest {
     }
 
     @Test
-    void a_forbidden_service_looks_empty_and_is_named_in_the_audit_log() {
-        assertThat(get(as("a"), "/v1/health/service/b-audited").body()).isEqualTo("[]");
+    void forbidden_service_looks_empty_and_is_named_in_the_audit_log() {
+        assertThat(get(basicAuth("a"), "/v1/health/service/b-audited").body()).isEqualTo("[]");
 
         eventually(() -> assertThat(auditLog).content().containsPattern("b-audited.*permission denied"));
     }
 
     @Test
     void key_lists_are_filtered() {
-        put(as("ka"), "/v1/kv/a/own?flags=7", "1");
-        put(as("kb"), "/v1/kv/b/secret", "1");
-        put(teams.root(), "/v1/kv/public/open", "1");
-        String trees = "[" + step("get-tree", "") + "," + step("get-tree", "") + "," + step("set", "a/txn") + "]";
+        put(basicAuth("ka"), "/v1/kv/a/own?flags=7", "1");
+        put(basicAuth("kb"), "/v1/kv/b/secret", "1");
+        put(teams.rootHeader(), "/v1/kv/public/open", "1");
+        String trees = "[" + txnOperation("get-tree", "") + "," + txnOperation("get-tree", "") + ","
+                + txnOperation("set", "a/txn") + "]";
 
-        for (Answer list : List.of(
-                get(as("ka"), "/v1/kv/?recurse"), get(as("ka"), "/v1/kv/?keys"), put(as("ka"), "/v1/txn", trees))) {
+        for (HttpResult list : List.of(
+                get(basicAuth("ka"), "/v1/kv/?recurse"),
+                get(basicAuth("ka"), "/v1/kv/?keys"),
+                put(basicAuth("ka"), "/v1/txn", trees))) {
             assertThat(list.body()).contains("a/own").doesNotContain("b/", "public/");
             assertThat(list.headers().firstValue(FILTERED)).hasValue("true");
         }
-        assertThat(get(as("ka"), "/v1/kv/?recurse").body()).contains("\"Flags\":7");
-        assertThat(get(as("ka"), "/v1/kv/a/?keys").headers().firstValue(FILTERED))
+        assertThat(get(basicAuth("ka"), "/v1/kv/?recurse").body()).contains("\"Flags\":7");
+        assertThat(get(basicAuth("ka"), "/v1/kv/a/?keys").headers().firstValue(FILTERED))
                 .isEmpty();
         assertThat(get(ANONYMOUS, "/v1/kv/?keys&separator=/").body()).isEqualTo("[\"public/\"]");
-        assertThat(get(as("ka"), "/v1/kv/b/?recurse").status()).isEqualTo(404);
-        assertThat(get(as("ka"), "/v1/kv/b/secret").status()).isEqualTo(403);
-        assertThat(get(as("ka"), "/v1/kv/b/missing").status()).isEqualTo(403);
-        assertThat(put(as("reader"), "/v1/kv/b/secret", "1").status()).isEqualTo(403);
+        assertThat(get(basicAuth("ka"), "/v1/kv/b/?recurse").status()).isEqualTo(404);
+        assertThat(get(basicAuth("ka"), "/v1/kv/b/secret").status()).isEqualTo(403);
+        assertThat(get(basicAuth("ka"), "/v1/kv/b/missing").status()).isEqualTo(403);
+        assertThat(put(basicAuth("reader"), "/v1/kv/b/secret", "1").status()).isEqualTo(403);
     }
 
     @Test
-    void a_user_who_may_only_write_cannot_guess_a_value() {
-        permit("blind", "WRITE", "/kv/guess/");
-        put(teams.root(), "/v1/kv/guess/pin", "1");
+    void user_who_may_only_write_cannot_guess_a_value() {
+        addUserWithPermission("blind", "WRITE", "/kv/guess/");
+        put(teams.rootHeader(), "/v1/kv/guess/pin", "1");
 
-        assertThat(put(as("blind"), "/v1/kv/guess/pin", "1").status()).isEqualTo(403);
-        assertThat(http.send("POST", "/v1/import", json("[{'key':'guess/pin','value':'MQ=='}]"), as("blind"))
+        assertThat(put(basicAuth("blind"), "/v1/kv/guess/pin", "1").status()).isEqualTo(403);
+        assertThat(http.send(
+                                "POST",
+                                "/v1/import",
+                                toDoubleQuotes("[{'key':'guess/pin','value':'MQ=='}]"),
+                                basicAuth("blind"))
                         .status())
                 .isEqualTo(403);
     }
 
     @Test
-    void a_write_only_role_of_the_last_release_can_still_delete() {
-        permit("cleaner", "WRITE", "/kv/trash/");
-        teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"cleaner\",\"role\":\"old\"}");
-        put(teams.root(), "/v1/kv/trash/a", "1");
-        put(teams.root(), "/v1/kv/trash/b/c", "1");
+    void write_only_role_of_the_last_release_can_still_delete() {
+        addUserWithPermission("cleaner", "WRITE", "/kv/trash/");
+        teams.sendAsRoot("POST", "/v3/auth/user/grant", "{\"user\":\"cleaner\",\"role\":\"old\"}");
+        put(teams.rootHeader(), "/v1/kv/trash/a", "1");
+        put(teams.rootHeader(), "/v1/kv/trash/b/c", "1");
 
-        assertThat(http.send("DELETE", "/v1/kv/trash/a?cas=1", "", as("cleaner"))
+        assertThat(http.send("DELETE", "/v1/kv/trash/a?cas=1", "", basicAuth("cleaner"))
                         .status())
                 .isEqualTo(403);
-        assertThat(http.send("DELETE", "/v1/kv/trash/a", "", as("cleaner")).status())
-                .isEqualTo(200);
-        assertThat(http.send("DELETE", "/v1/kv/trash/b/?recurse", "", as("cleaner"))
+        assertThat(http.send("DELETE", "/v1/kv/trash/a", "", basicAuth("cleaner"))
                         .status())
                 .isEqualTo(200);
-        assertThat(get(teams.root(), "/v1/kv/trash/?keys").status()).isEqualTo(404);
+        assertThat(http.send("DELETE", "/v1/kv/trash/b/?recurse", "", basicAuth("cleaner"))
+                        .status())
+                .isEqualTo(200);
+        assertThat(get(teams.rootHeader(), "/v1/kv/trash/?keys").status()).isEqualTo(404);
     }
 
     @Test
-    void a_session_is_unknown_to_other_users() {
-        String session = lock(as("kb"), "b/leader");
-        teams.user("shares", "write consul-key b/");
+    void session_is_unknown_to_other_users() {
+        String session = lock(basicAuth("kb"), "b/leader");
+        teams.addUser("shares", "write consul-key b/");
 
         for (String user : List.of("ka", "old", "shares")) {
-            assertThat(get(as(user), "/v1/session/list").body()).doesNotContain(session);
-            assertThat(ok(get(as(user), "/v1/session/info/" + session))).isEmpty();
-            assertThat(put(as(user), "/v1/session/renew/" + session).status()).isEqualTo(404);
-            assertThat(put(as(user), "/v1/session/destroy/" + session).status()).isEqualTo(200);
+            assertThat(get(basicAuth(user), "/v1/session/list").body()).doesNotContain(session);
+            assertThat(assertOk(get(basicAuth(user), "/v1/session/info/" + session)))
+                    .isEmpty();
+            assertThat(put(basicAuth(user), "/v1/session/renew/" + session).status())
+                    .isEqualTo(404);
+            assertThat(put(basicAuth(user), "/v1/session/destroy/" + session).status())
+                    .isEqualTo(200);
         }
-        assertThat(put(as("ka"), "/v1/kv/a/x?acquire=" + session).body()).contains("invalid session");
-        assertThat(put(as("shares"), "/v1/kv/b/leader?release=" + session).body())
+        assertThat(put(basicAuth("ka"), "/v1/kv/a/x?acquire=" + session).body()).contains("invalid session");
+        assertThat(put(basicAuth("shares"), "/v1/kv/b/leader?release=" + session)
+                        .body())
                 .contains("false");
-        assertThat(put(as("reader"), "/v1/session/create").status()).isEqualTo(403);
+        assertThat(put(basicAuth("reader"), "/v1/session/create").status()).isEqualTo(403);
         assertThat(put(ANONYMOUS, "/v1/session/create").status()).isEqualTo(403);
-        assertThat(holder("b/leader")).isEqualTo(session);
-        assertThat(put(teams.root(), "/v1/session/renew/" + session).status()).isEqualTo(200);
-        put(teams.root(), "/v1/session/destroy/" + session);
-        assertThat(holder("b/leader")).isEmpty();
+        assertThat(lockHolder("b/leader")).isEqualTo(session);
+        assertThat(put(teams.rootHeader(), "/v1/session/renew/" + session).status())
+                .isEqualTo(200);
+        put(teams.rootHeader(), "/v1/session/destroy/" + session);
+        assertThat(lockHolder("b/leader")).isEmpty();
     }
 
     @Test
-    void a_role_on_the_records_cannot_change_them_through_the_etcd_api() {
-        String session = lock(as("kb"), "b/guarded");
-        String[] old = Teams.bearer(teams.token("old-client", "old"));
-        String held = json("{'key':'" + base64("@sys/consul/held/b/guarded") + "'}");
-        String record = json("{'key':'" + base64("@sys/consul/sessions/" + session) + "'}");
+    void session_and_lock_records_cannot_be_changed_through_the_etcd_api() {
+        String session = lock(basicAuth("kb"), "b/guarded");
+        String[] old = AuthFixture.bearer(teams.createToken("old-client", "old"));
+        String held = toDoubleQuotes("{'key':'" + base64("@sys/consul/held/b/guarded") + "'}");
+        String record = toDoubleQuotes("{'key':'" + base64("@sys/consul/sessions/" + session) + "'}");
         Map<String, String> calls = Map.of(
                 "kv/put",
                 held,
                 "kv/deleterange",
                 record,
                 "kv/txn",
-                json("{'success':[{'request_delete_range':" + held + "}]}"));
+                toDoubleQuotes("{'success':[{'request_delete_range':" + held + "}]}"));
         calls.forEach((path, body) -> assertThat(
                         http.send("POST", "/v3/" + path, body, old).status())
                 .as(path)
                 .isEqualTo(403));
         for (String kind : List.of("held", "resting")) {
-            JsonNode stored = teams.call(
+            JsonNode stored = teams.sendAsRoot(
                             "POST",
                             "/v3/kv/range",
-                            json("{'key':'" + base64("@sys/consul/" + kind + "/b/guarded") + "'}"))
+                            toDoubleQuotes("{'key':'" + base64("@sys/consul/" + kind + "/b/guarded") + "'}"))
                     .json();
-            String lease = json("{'ID':'" + stored.at("/kvs/0/lease").asText() + "'}");
+            String lease = toDoubleQuotes("{'ID':'" + stored.at("/kvs/0/lease").asText() + "'}");
             assertThat(http.send("POST", "/v3/lease/revoke", lease, old).status())
                     .isEqualTo(403);
         }
 
-        assertThat(holder("b/guarded")).isEqualTo(session);
-        assertThat(lock(as("old"), "old/leader")).isEqualTo(holder("old/leader"));
+        assertThat(lockHolder("b/guarded")).isEqualTo(session);
+        assertThat(lock(basicAuth("old"), "old/leader")).isEqualTo(lockHolder("old/leader"));
     }
 
     @Test
-    void a_session_without_an_owner_belongs_to_the_writers_of_its_keys() {
-        assertThat(put(as("ka"), "/v1/session/renew/" + sessionWithoutOwner).status())
+    void session_without_an_owner_belongs_to_the_writers_of_its_keys() {
+        assertThat(put(basicAuth("ka"), "/v1/session/renew/" + sessionWithoutOwner)
+                        .status())
                 .isEqualTo(404);
-        put(as("ka"), "/v1/session/destroy/" + sessionWithoutOwner);
-        put(as("old"), "/v1/session/destroy/" + sessionWithoutOwner);
-        assertThat(put(as("old"), "/v1/session/renew/" + sessionWithoutOwner).status())
+        put(basicAuth("ka"), "/v1/session/destroy/" + sessionWithoutOwner);
+        put(basicAuth("old"), "/v1/session/destroy/" + sessionWithoutOwner);
+        assertThat(put(basicAuth("old"), "/v1/session/renew/" + sessionWithoutOwner)
+                        .status())
                 .isEqualTo(200);
-        assertThat(put(as("kb"), "/v1/session/renew/" + sessionWithoutOwner).status())
+        assertThat(put(basicAuth("kb"), "/v1/session/renew/" + sessionWithoutOwner)
+                        .status())
                 .isEqualTo(200);
 
-        put(as("kb"), "/v1/session/destroy/" + sessionWithoutOwner);
+        put(basicAuth("kb"), "/v1/session/destroy/" + sessionWithoutOwner);
 
-        assertThat(holder("b/old")).isEmpty();
+        assertThat(lockHolder("b/old")).isEmpty();
     }
 
     @Test
-    void a_session_ends_with_its_owner_or_with_the_permission_on_its_key() {
-        teams.user("leaves", "write consul-key leaves/")
-                .user("shrinks", "write consul-key stays/")
-                .role("extra", "write consul-key extra/");
-        teams.call("POST", "/v3/auth/user/grant", json("{'user':'shrinks','role':'extra'}"));
-        lock(as("leaves"), "leaves/x");
-        lock(as("shrinks"), "extra/x");
-        String kept = lock(as("shrinks"), "stays/x");
+    void session_ends_with_its_owner_or_with_the_permission_on_its_key() {
+        teams.addUser("leaves", "write consul-key leaves/")
+                .addUser("shrinks", "write consul-key stays/")
+                .addRole("extra", "write consul-key extra/");
+        teams.sendAsRoot("POST", "/v3/auth/user/grant", toDoubleQuotes("{'user':'shrinks','role':'extra'}"));
+        lock(basicAuth("leaves"), "leaves/x");
+        lock(basicAuth("shrinks"), "extra/x");
+        String kept = lock(basicAuth("shrinks"), "stays/x");
 
         teams.deleteUser("leaves");
-        teams.call("POST", "/v3/auth/role/delete", json("{'role':'extra'}"));
+        teams.sendAsRoot("POST", "/v3/auth/role/delete", toDoubleQuotes("{'role':'extra'}"));
 
-        eventually(() -> assertThat(holder("leaves/x") + holder("extra/x")).isEmpty());
-        assertThat(holder("stays/x")).isEqualTo(kept);
+        eventually(
+                () -> assertThat(lockHolder("leaves/x") + lockHolder("extra/x")).isEmpty());
+        assertThat(lockHolder("stays/x")).isEqualTo(kept);
     }
 
     @Test
-    void an_anonymous_role_that_may_write_can_register_and_lock() {
-        teams.role("legacy", "write service legacy", "write consul-key legacy/").anonymous("consul", "legacy");
+    void anonymous_role_that_may_write_can_register_and_lock() {
+        teams.addRole("legacy", "write service legacy", "write consul-key legacy/")
+                .setAnonymousRole("consul", "legacy");
         try {
             register(ANONYMOUS, "legacy", "legacy-1");
             String session = lock(ANONYMOUS, "legacy/leader");
@@ -417,118 +451,129 @@ class ConsulTeamsTest {
             assertThat(put(ANONYMOUS, "/v1/agent/check/pass/service:legacy-1").status())
                     .isEqualTo(200);
             assertThat(put(ANONYMOUS, "/v1/session/renew/" + session).status()).isEqualTo(200);
-            assertThat(put(as("ka"), "/v1/session/renew/" + session).status()).isEqualTo(404);
+            assertThat(put(basicAuth("ka"), "/v1/session/renew/" + session).status())
+                    .isEqualTo(404);
         } finally {
-            teams.anonymous("consul", "public");
+            teams.setAnonymousRole("consul", "public");
         }
-        eventually(() -> assertThat(holder("legacy/leader")).isEmpty());
+        eventually(() -> assertThat(lockHolder("legacy/leader")).isEmpty());
     }
 
     @Test
-    void a_session_ends_when_its_token_is_revoked() {
-        String token = teams.call("POST", "/auth/v1/tokens", json("{'name':'revoked','role':'ka'}"))
+    void session_ends_when_its_token_is_revoked() {
+        String token = teams.sendAsRoot("POST", "/auth/v1/tokens", toDoubleQuotes("{'name':'revoked','role':'ka'}"))
                 .json()
                 .path("token")
                 .asText();
-        lock(Teams.bearer(token), "a/revoked");
+        lock(AuthFixture.bearer(token), "a/revoked");
 
-        teams.call("DELETE", "/auth/v1/tokens/revoked", "");
+        teams.sendAsRoot("DELETE", "/auth/v1/tokens/revoked", "");
 
-        eventually(() -> assertThat(holder("a/revoked")).isEmpty());
+        eventually(() -> assertThat(lockHolder("a/revoked")).isEmpty());
     }
 
     @Test
-    void waits_count_as_watches_and_end_with_the_permissions() {
-        teams.user("waits", "write consul-key waits/", "write service waits");
-        teams.call(
+    void blocking_queries_count_toward_the_watch_limit_and_end_when_permission_is_revoked() {
+        teams.addUser("waits", "write consul-key waits/", "write service waits");
+        teams.sendAsRoot(
                 "POST",
                 "/v3/kv/put",
-                json("{'key':'%s','value':'%s'}").formatted(base64("@sys/limits/user/waits"), base64("watches=4")));
-        put(as("waits"), "/v1/kv/waits/newest", "1");
-        String block = "index=" + indexOf(get(as("waits"), "/v1/kv/?keys"));
-        List<CompletableFuture<Answer>> waits = Stream.of(
+                toDoubleQuotes("{'key':'%s','value':'%s'}")
+                        .formatted(base64("@sys/limits/user/waits"), base64("watches=4")));
+        put(basicAuth("waits"), "/v1/kv/waits/newest", "1");
+        String block = "index=" + indexOf(get(basicAuth("waits"), "/v1/kv/?keys"));
+        List<CompletableFuture<HttpResult>> waits = Stream.of(
                         "/v1/kv/?keys&" + block,
                         "/v1/catalog/services?" + block,
                         "/v1/session/list?" + block,
                         "/v2/keys/kv?wait=true&recursive=true",
                         "/v2/keys/kv/waits/x?wait=true")
-                .map(path ->
-                        CompletableFuture.supplyAsync(() -> get(as("waits"), path), run -> new Thread(run).start()))
+                .map(path -> CompletableFuture.supplyAsync(
+                        () -> get(basicAuth("waits"), path), run -> new Thread(run).start()))
                 .toList();
         CompletableFuture.anyOf(waits.toArray(CompletableFuture<?>[]::new)).join();
 
-        put(as("kb"), "/v1/kv/b/unseen", "1");
-        register(as("b"), "b-unseen", "b-unseen");
-        teams.call("POST", "/v3/auth/role/delete", json("{'role':'waits'}"));
+        put(basicAuth("kb"), "/v1/kv/b/unseen", "1");
+        register(basicAuth("b"), "b-unseen", "b-unseen");
+        teams.sendAsRoot("POST", "/v3/auth/role/delete", toDoubleQuotes("{'role':'waits'}"));
 
         assertThat(waits.stream().map(wait -> wait.join().status())).containsExactlyInAnyOrder(429, 403, 403, 403, 403);
     }
 
     @Test
-    void a_token_is_accepted_in_every_place() {
+    void token_is_accepted_in_consul_header_bearer_header_and_query() {
         String imported = "5f1f8c1e-6a3b-4c55-9d7e-0123456789ab";
-        teams.call("POST", "/auth/v1/tokens", json("{'name':'imported','user':'ka','token':'" + imported + "'}"));
-        put(as("ka"), "/v1/kv/a/token", "1");
-        put(teams.root(), "/v1/kv/public/token", "1");
+        teams.sendAsRoot(
+                "POST",
+                "/auth/v1/tokens",
+                toDoubleQuotes("{'name':'imported','user':'ka','token':'" + imported + "'}"));
+        put(basicAuth("ka"), "/v1/kv/a/token", "1");
+        put(teams.rootHeader(), "/v1/kv/public/token", "1");
 
         Map.of(imported, "a/token", "ka:ka", "a/token", "anonymous", "public/token")
                 .forEach((token, key) -> {
                     String path = "/v1/kv/" + key;
                     assertThat(get(new String[] {"X-Consul-Token", token}, path).status())
                             .isEqualTo(200);
-                    assertThat(get(Teams.bearer(token), path).status()).isEqualTo(200);
+                    assertThat(get(AuthFixture.bearer(token), path).status()).isEqualTo(200);
                     assertThat(get(new String[] {"X-Consul-Token", ""}, path + "?token=" + token)
                                     .status())
                             .isEqualTo(200);
                 });
-        assertThat(get(Teams.bearer("ka:wrong"), "/v1/kv/public/token").status())
+        assertThat(get(AuthFixture.bearer("ka:wrong"), "/v1/kv/public/token").status())
                 .isEqualTo(403);
     }
 
     @Test
-    void the_v2_api_needs_only_a_permission_on_the_keys_and_filters_directories() {
-        teams.user("va", "write consul-key v2/a/").user("vb", "write consul-key v2/b/");
+    void v2_api_needs_only_a_permission_on_the_keys_and_filters_directories() {
+        teams.addUser("va", "write consul-key v2/a/").addUser("vb", "write consul-key v2/b/");
         String keys = "/v2/keys/kv/v2";
-        long before = indexOf(get(teams.root(), "/v1/kv/?keys"));
-        assertThat(put(as("vb"), keys + "/b/dir/secret?value=1").status()).isEqualTo(201);
-        assertThat(put(as("va"), keys + "/a/dir/own?value=1&ttl=600").status()).isEqualTo(201);
-        assertThat(http.send("POST", keys + "/a?value=1", "", as("va")).status())
+        long before = indexOf(get(teams.rootHeader(), "/v1/kv/?keys"));
+        assertThat(put(basicAuth("vb"), keys + "/b/dir/secret?value=1").status())
+                .isEqualTo(201);
+        assertThat(put(basicAuth("va"), keys + "/a/dir/own?value=1&ttl=600").status())
+                .isEqualTo(201);
+        assertThat(http.send("POST", keys + "/a?value=1", "", basicAuth("va")).status())
                 .isEqualTo(201);
 
-        assertThat(get(as("va"), "/v2/keys/?recursive=true").body())
+        assertThat(get(basicAuth("va"), "/v2/keys/?recursive=true").body())
                 .contains("/kv/v2/a/dir/own")
                 .doesNotContain("/b");
-        assertThat(get(as("va"), keys).body()).contains("/kv/v2/a").doesNotContain("/b");
-        assertThat(get(as("va"), keys + "?wait=true&recursive=true&waitIndex=" + (before + 1))
+        assertThat(get(basicAuth("va"), keys).body()).contains("/kv/v2/a").doesNotContain("/b");
+        assertThat(get(basicAuth("va"), keys + "?wait=true&recursive=true&waitIndex=" + (before + 1))
                         .body())
                 .contains("/a/dir/own");
-        assertThat(get(as("reader"), keys + "/b/dir/secret").status()).isEqualTo(200);
-        String token = teams.token("vb-client", "vb");
-        assertThat(get(Teams.bearer(token), keys + "/b/dir/secret").status()).isEqualTo(200);
+        assertThat(get(basicAuth("reader"), keys + "/b/dir/secret").status()).isEqualTo(200);
+        String token = teams.createToken("vb-client", "vb");
+        assertThat(get(AuthFixture.bearer(token), keys + "/b/dir/secret").status())
+                .isEqualTo(200);
         String[] asPassword = {"Authorization", BasicAuthenticator.basicHeader("any:" + token)};
         assertThat(get(asPassword, keys + "/b/dir/secret").status()).isEqualTo(200);
         assertThat(get(ANONYMOUS, "/v2/keys/?recursive=true").body())
                 .contains("\"get\"")
                 .doesNotContain("/v2");
-        assertThat(get(as("va"), keys + "/b/dir").status()).isEqualTo(403);
-        assertThat(get(as("va"), keys + "/b/missing").status()).isEqualTo(403);
-        assertThat(put(as("reader"), keys + "/b/x?value=1").status()).isEqualTo(403);
-        Answer anonymous = put(ANONYMOUS, keys + "/b/x?value=1");
+        assertThat(get(basicAuth("va"), keys + "/b/dir").status()).isEqualTo(403);
+        assertThat(get(basicAuth("va"), keys + "/b/missing").status()).isEqualTo(403);
+        assertThat(put(basicAuth("reader"), keys + "/b/x?value=1").status()).isEqualTo(403);
+        HttpResult anonymous = put(ANONYMOUS, keys + "/b/x?value=1");
         assertThat(anonymous.status()).isEqualTo(401);
         assertThat(anonymous.body()).contains("Insufficient credentials", "API token");
-        assertThat(http.send("DELETE", keys + "?recursive=true", "", as("va")).status())
+        assertThat(http.send("DELETE", keys + "?recursive=true", "", basicAuth("va"))
+                        .status())
                 .isEqualTo(403);
-        assertThat(http.send("DELETE", keys + "/a?recursive=true", "", as("va")).status())
+        assertThat(http.send("DELETE", keys + "/a?recursive=true", "", basicAuth("va"))
+                        .status())
                 .isEqualTo(200);
     }
 
     @Test
-    void a_permission_on_a_v2_directory_does_not_cover_a_file_of_that_name() {
-        teams.user("vc", "write consul-key file/");
-        put(teams.root(), "/v2/keys/kv/file?value=secret");
+    void permission_on_a_v2_directory_does_not_cover_a_file_of_that_name() {
+        teams.addUser("vc", "write consul-key file/");
+        put(teams.rootHeader(), "/v2/keys/kv/file?value=secret");
 
-        assertThat(get(as("vc"), "/v2/keys/kv/file").status()).isEqualTo(404);
-        assertThat(put(as("vc"), "/v2/keys/kv/file?prevValue=guess&value=x").status())
+        assertThat(get(basicAuth("vc"), "/v2/keys/kv/file").status()).isEqualTo(404);
+        assertThat(put(basicAuth("vc"), "/v2/keys/kv/file?prevValue=guess&value=x")
+                        .status())
                 .isEqualTo(403);
     }
 }

@@ -1,17 +1,17 @@
 package io.fairlead.server.adapter.consul;
 
-import static io.fairlead.server.adapter.consul.ConsulCalls.concurrently;
-import static io.fairlead.server.adapter.consul.ConsulCalls.decoded;
+import static io.fairlead.server.adapter.consul.ConsulCalls.assertOk;
+import static io.fairlead.server.adapter.consul.ConsulCalls.decodeValue;
 import static io.fairlead.server.adapter.consul.ConsulCalls.indexOf;
-import static io.fairlead.server.adapter.consul.ConsulCalls.ok;
-import static io.fairlead.server.adapter.consul.ConsulCalls.set;
-import static io.fairlead.server.adapter.consul.ConsulCalls.step;
+import static io.fairlead.server.adapter.consul.ConsulCalls.runConcurrently;
+import static io.fairlead.server.adapter.consul.ConsulCalls.setOperation;
+import static io.fairlead.server.adapter.consul.ConsulCalls.txnOperation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -37,15 +37,15 @@ class ConsulTransactionsTest {
 
     @BeforeEach
     void connect(EmbeddedKv kv) {
-        EmbeddedMember leading = AdapterSupport.leader(kv);
-        followerMember = AdapterSupport.other(kv, leading);
-        leader = ConsulCalls.at(leading);
-        follower = ConsulCalls.at(followerMember);
+        EmbeddedMember leading = AdapterSupport.awaitLeader(kv);
+        followerMember = AdapterSupport.otherRunningMember(kv, leading);
+        leader = ConsulCalls.forMember(leading);
+        follower = ConsulCalls.forMember(followerMember);
         AdapterSupport.eventually(() -> assertThat(kv.members())
                 .allMatch(member -> member.server().replica().featureLevel() == FeatureLevel.SUPPORTED));
     }
 
-    private ConsulCalls any(int number) {
+    private ConsulCalls leaderOrFollower(int number) {
         return number % 2 == 0 ? leader : follower;
     }
 
@@ -53,9 +53,9 @@ class ConsulTransactionsTest {
     void exactly_one_of_two_mutually_exclusive_transactions_succeeds() {
         for (int round = 0; round < 20; round++) {
             String prefix = "skew/" + round + "/";
-            List<Integer> statuses = concurrently(
+            List<Integer> statuses = runConcurrently(
                     2,
-                    i -> leader.txn(step("check-not-exists", prefix + i), set(prefix + (1 - i), "x"))
+                    i -> leader.txn(txnOperation("check-not-exists", prefix + i), setOperation(prefix + (1 - i), "x"))
                             .status());
             assertThat(statuses).containsExactlyInAnyOrder(200, 409);
         }
@@ -65,9 +65,13 @@ class ConsulTransactionsTest {
     void contended_transactions_read_what_the_previous_one_wrote() {
         leader.put("chain/key", "start");
 
-        List<JsonNode> results = concurrently(
+        List<JsonNode> results = runConcurrently(
                 40,
-                i -> ok(any(i).txn(step("get", "chain/key"), step("get-tree", "chain/"), set("chain/key", "v" + i)))
+                i -> assertOk(leaderOrFollower(i)
+                                .txn(
+                                        txnOperation("get", "chain/key"),
+                                        txnOperation("get-tree", "chain/"),
+                                        setOperation("chain/key", "v" + i)))
                         .get("Results"));
 
         List<JsonNode> inOrder = new ArrayList<>(results);
@@ -75,7 +79,7 @@ class ConsulTransactionsTest {
                 a.at("/2/KV/ModifyIndex").asLong(), b.at("/2/KV/ModifyIndex").asLong()));
         String previous = "start";
         for (JsonNode result : inOrder) {
-            assertThat(decoded(result.at("/0/KV"))).isEqualTo(previous);
+            assertThat(decodeValue(result.at("/0/KV"))).isEqualTo(previous);
             assertThat(result.get(1)).isEqualTo(result.get(0));
             previous = "v" + results.indexOf(result);
         }
@@ -84,19 +88,21 @@ class ConsulTransactionsTest {
 
     @Test
     void readers_see_all_of_a_transaction_and_one_content_per_index() {
-        ok(leader.txn(set("pair/a", "0"), set("pair/b", "0")));
+        assertOk(leader.txn(setOperation("pair/a", "0"), setOperation("pair/b", "0")));
         Map<Long, String> contents = new ConcurrentHashMap<>();
 
-        concurrently(4, i -> {
+        runConcurrently(4, i -> {
             long index = 0;
             for (int round = 1; round <= 40; round++) {
                 if (i < 2) {
-                    ok(any(i).txn(set("pair/a", i + "." + round), set("pair/b", i + "." + round)));
+                    assertOk(leaderOrFollower(i)
+                            .txn(setOperation("pair/a", i + "." + round), setOperation("pair/b", i + "." + round)));
                     continue;
                 }
-                JsonNode read = ok(any(i).txn(step("get", "pair/a"), step("get", "pair/b")));
+                JsonNode read =
+                        assertOk(leaderOrFollower(i).txn(txnOperation("get", "pair/a"), txnOperation("get", "pair/b")));
                 assertThat(read.at("/Results/0/KV/Value")).isEqualTo(read.at("/Results/1/KV/Value"));
-                Answer tree = any(i).get("pair/?recurse&wait=1ms&index=" + index);
+                HttpResult tree = leaderOrFollower(i).get("pair/?recurse&wait=1ms&index=" + index);
                 index = indexOf(tree);
                 assertThat(contents.computeIfAbsent(index, any -> tree.body())).isEqualTo(tree.body());
             }
@@ -105,23 +111,25 @@ class ConsulTransactionsTest {
     }
 
     @Test
-    void a_member_that_was_cut_off_does_not_decide_on_its_old_state(EmbeddedKv kv) {
-        String old = leader.session(NO_DELAY);
+    void partitioned_member_does_not_evaluate_transactions_on_stale_state(EmbeddedKv kv) {
+        String old = leader.createSession(NO_DELAY);
         leader.put("fence/lock?acquire=" + old, "");
         leader.put("fence/a", "1");
-        follower.entry("fence/a");
+        follower.getEntry("fence/a");
         kv.partition(followerMember);
-        leader.destroy(old);
+        leader.destroySession(old);
         leader.put("fence/a", "2");
         AdapterSupport.eventually(
                 () -> assertThat(followerMember.server().replica().standing().hasLeader())
                         .isFalse());
 
-        List<Integer> statuses = concurrently(3, i -> switch (i) {
+        List<Integer> statuses = runConcurrently(3, i -> switch (i) {
             case 0 ->
-                follower.txn(step("check-session", "fence/lock", old), set("fence/data", "x"))
+                follower.txn(txnOperation("check-session", "fence/lock", old), setOperation("fence/data", "x"))
                         .status();
-            case 1 -> follower.txn(set("fence/a", "1"), set("fence/b", "3")).status();
+            case 1 ->
+                follower.txn(setOperation("fence/a", "1"), setOperation("fence/b", "3"))
+                        .status();
             default -> {
                 // The stale read gives the other calls time to arrive.
                 assertThat(follower.get("fence/a?raw&stale").body()).isEqualTo("1");
@@ -137,23 +145,26 @@ class ConsulTransactionsTest {
 
     @Test
     void plain_writes_succeed_under_contention_and_keep_the_lock() {
-        String session = leader.session(NO_DELAY);
+        String session = leader.createSession(NO_DELAY);
         leader.put("hot?acquire=" + session, "");
 
-        List<Boolean> written = concurrently(
+        List<Boolean> written = runConcurrently(
                 100,
                 i -> IntStream.range(0, 4)
                         .map(round -> 100 * round + i)
-                        .allMatch(number -> any(i).put("hot?flags=" + number, "v" + number)));
+                        .allMatch(number -> leaderOrFollower(i).put("hot?flags=" + number, "v" + number)));
 
         assertThat(written).containsOnly(true);
-        JsonNode entry = leader.entry("hot");
-        assertThat(decoded(entry)).isEqualTo("v" + entry.get("Flags"));
+        JsonNode entry = leader.getEntry("hot");
+        assertThat(decodeValue(entry)).isEqualTo("v" + entry.get("Flags"));
         assertThat(entry.path("Session").asText()).isEqualTo(session);
         assertThat(entry.path("LockIndex").asInt()).isEqualTo(1);
-        concurrently(
+        runConcurrently(
                 80,
-                i -> assertThat(i % 3 == 0 ? any(i).delete("hot") : any(i).put("hot", "v" + i))
+                i -> assertThat(
+                                i % 3 == 0
+                                        ? leaderOrFollower(i).delete("hot")
+                                        : leaderOrFollower(i).put("hot", "v" + i))
                         .isTrue());
     }
 
@@ -162,43 +173,50 @@ class ConsulTransactionsTest {
         AtomicInteger holders = new AtomicInteger();
         AtomicInteger acquired = new AtomicInteger();
 
-        concurrently(8, i -> {
-            String session = any(i).session("{'TTL':'600s','Behavior':'delete'}");
+        runConcurrently(8, i -> {
+            String session = leaderOrFollower(i).createSession("{'TTL':'600s','Behavior':'delete'}");
             for (int round = 0; round < 15; round++) {
                 if (i >= 4) {
-                    assertThat(any(i).put("counted?flags=" + i, "v" + round)).isTrue();
-                } else if (any(i).put("counted?flags=99&acquire=" + session, "")) {
+                    assertThat(leaderOrFollower(i).put("counted?flags=" + i, "v" + round))
+                            .isTrue();
+                } else if (leaderOrFollower(i).put("counted?flags=99&acquire=" + session, "")) {
                     acquired.incrementAndGet();
                     assertThat(holders.incrementAndGet()).isEqualTo(1);
-                    assertThat(any(i).entry("counted").path("Session").asText()).isEqualTo(session);
+                    assertThat(leaderOrFollower(i)
+                                    .getEntry("counted")
+                                    .path("Session")
+                                    .asText())
+                            .isEqualTo(session);
                     holders.decrementAndGet();
-                    assertThat(any(i).put("counted?release=" + session, "")).isTrue();
+                    assertThat(leaderOrFollower(i).put("counted?release=" + session, ""))
+                            .isTrue();
                 }
             }
-            any(i).destroy(session);
+            leaderOrFollower(i).destroySession(session);
             return i;
         });
 
-        assertThat(leader.entry("counted").path("LockIndex").asInt()).isEqualTo(acquired.get());
+        assertThat(leader.getEntry("counted").path("LockIndex").asInt()).isEqualTo(acquired.get());
     }
 
     @Test
     void setting_the_same_value_keeps_the_index_also_in_a_transaction() {
         leader.put("same/a?flags=0", "1");
-        long index = leader.entry("same/a").path("ModifyIndex").asLong();
+        long index = leader.getEntry("same/a").path("ModifyIndex").asLong();
 
         follower.put("same/a", "1");
-        JsonNode results = ok(follower.txn(set("same/a", "1"), set("same/b", "2")));
+        JsonNode results = assertOk(follower.txn(setOperation("same/a", "1"), setOperation("same/b", "2")));
 
         assertThat(results.at("/Results/0/KV/ModifyIndex").asLong()).isEqualTo(index);
-        assertThat(leader.entry("same/a").path("ModifyIndex").asLong()).isEqualTo(index);
+        assertThat(leader.getEntry("same/a").path("ModifyIndex").asLong()).isEqualTo(index);
     }
 
     @Test
     void checks_fail_on_a_missing_key() {
-        Answer answer = leader.txn(step("check-index", "missing"), step("check-session", "missing"));
+        HttpResult response =
+                leader.txn(txnOperation("check-index", "missing"), txnOperation("check-session", "missing"));
 
-        assertThat(answer.json().findValuesAsText("What"))
+        assertThat(response.json().findValuesAsText("What"))
                 .containsExactly(
                         "failed to check index, key \"missing\" doesn't exist",
                         "failed to check session, key \"missing\" doesn't exist");
@@ -206,19 +224,21 @@ class ConsulTransactionsTest {
 
     @Test
     void delete_tree_removes_locks_but_keeps_later_sets_and_running_lock_delays() {
-        String holder = leader.session("{'TTL':'600s'}");
-        String ended = leader.session("{'LockDelay':'60s'}");
-        String next = leader.session(NO_DELAY);
+        String holder = leader.createSession("{'TTL':'600s'}");
+        String ended = leader.createSession("{'LockDelay':'60s'}");
+        String next = leader.createSession(NO_DELAY);
         leader.put("tree/held?flags=7&acquire=" + holder, "");
         leader.put("tree/kept?flags=7&acquire=" + holder, "");
         leader.put("tree/delayed?acquire=" + ended, "");
-        leader.destroy(ended);
+        leader.destroySession(ended);
 
-        JsonNode results = ok(follower.txn(
-                        step("delete-tree", "tree/"), set("tree/kept", "1"), step("get-tree", "tree/")))
+        JsonNode results = assertOk(follower.txn(
+                        txnOperation("delete-tree", "tree/"),
+                        setOperation("tree/kept", "1"),
+                        txnOperation("get-tree", "tree/")))
                 .get("Results");
 
-        assertThat(ok(leader.get("tree/?recurse"))).containsExactly(results.at("/1/KV"));
+        assertThat(assertOk(leader.get("tree/?recurse"))).containsExactly(results.at("/1/KV"));
         assertThat(results.at("/1/KV").has("Session")).isFalse();
         assertThat(leader.put("tree/held?acquire=" + next, "")).isTrue();
         assertThat(leader.put("tree/kept?acquire=" + next, "")).isTrue();
@@ -229,37 +249,37 @@ class ConsulTransactionsTest {
 
     @Test
     void destroying_a_session_does_not_release_a_lock_that_it_has_handed_over() {
-        String second = leader.session("{'TTL':'600s'}");
+        String second = leader.createSession("{'TTL':'600s'}");
         for (int round = 0; round < 25; round++) {
             String key = "handed/" + round;
-            String first = leader.session("{'TTL':'600s','LockDelay':'0s'}");
+            String first = leader.createSession("{'TTL':'600s','LockDelay':'0s'}");
             leader.put(key + "?acquire=" + first, "");
 
-            List<Answer> answers = concurrently(
+            List<HttpResult> responses = runConcurrently(
                     2,
                     i -> i == 0
                             ? follower.http().send("PUT", "/v1/session/destroy/" + first)
-                            : leader.txn(step("unlock", key, first), step("lock", key, second)));
+                            : leader.txn(txnOperation("unlock", key, first), txnOperation("lock", key, second)));
 
-            ok(answers.get(0));
-            assertThat(leader.entry(key).path("Session").asText())
-                    .isEqualTo(answers.get(1).status() == 200 ? second : "");
+            assertOk(responses.get(0));
+            assertThat(leader.getEntry(key).path("Session").asText())
+                    .isEqualTo(responses.get(1).status() == 200 ? second : "");
         }
     }
 
     @Test
-    void a_session_that_keeps_acquiring_is_destroyed_with_all_its_locks() {
+    void session_that_keeps_acquiring_is_destroyed_with_all_its_locks() {
         for (int round = 0; round < 5; round++) {
             String prefix = "storm/" + round + "/";
-            String session = leader.session(NO_DELAY);
+            String session = leader.createSession(NO_DELAY);
             leader.put(prefix + "first?acquire=" + session, "");
 
-            concurrently(5, i -> {
+            runConcurrently(5, i -> {
                 if (i == 4) {
-                    follower.destroy(session);
+                    follower.destroySession(session);
                 }
                 int count = 0;
-                while (leader.txn(step("lock", prefix + i + "/" + count, session))
+                while (leader.txn(txnOperation("lock", prefix + i + "/" + count, session))
                                 .status()
                         == 200) {
                     count++;
@@ -267,102 +287,107 @@ class ConsulTransactionsTest {
                 return count;
             });
 
-            assertThat(ok(leader.get(prefix + "?recurse")).findValues("Session"))
+            assertThat(assertOk(leader.get(prefix + "?recurse")).findValues("Session"))
                     .isEmpty();
         }
     }
 
     @Test
-    void a_session_with_thousands_of_locks_is_destroyed_and_leaves_nothing() {
+    void session_with_thousands_of_locks_is_destroyed_and_leaves_nothing() {
         int leases = leaseCount();
-        String session = leader.session("{'TTL':'600s','LockDelay':'0s','Behavior':'delete'}");
+        String session = leader.createSession("{'TTL':'600s','LockDelay':'0s','Behavior':'delete'}");
         for (int batch = 0; batch < 20; batch++) {
             String prefix = "many/" + "long".repeat(100) + batch + "/";
-            ok(leader.txn(IntStream.range(0, 100)
-                    .mapToObj(i -> step("lock", prefix + i, session))
+            assertOk(leader.txn(IntStream.range(0, 100)
+                    .mapToObj(i -> txnOperation("lock", prefix + i, session))
                     .toArray(String[]::new)));
         }
 
-        follower.destroy(session);
+        follower.destroySession(session);
 
         assertThat(leader.get("many/?keys").status()).isEqualTo(404);
         for (String kind : List.of("held", "marks", "last-write", "resting")) {
-            assertThat(leader.stored("@sys/consul/" + kind + "/many/")).isEmpty();
+            assertThat(leader.readStoredKeys("@sys/consul/" + kind + "/many/")).isEmpty();
         }
         assertThat(leaseCount()).isLessThanOrEqualTo(leases);
     }
 
     private int leaseCount() {
-        return ok(leader.http().send("POST", "/v3/lease/leases", "{}"))
+        return assertOk(leader.http().send("POST", "/v3/lease/leases", "{}"))
                 .path("leases")
                 .size();
     }
 
     /** Simulates the expiry of a session by revoking its lease, so that the test need not wait for the TTL. */
-    private void expire(String session) {
-        JsonNode record = leader.stored("@sys/consul/sessions/" + session).get(0);
-        assertThat(decoded(record)).as("older members reject unknown fields").doesNotContainIgnoringCase("ending");
-        ok(leader.http().send("POST", "/v3/lease/revoke", "{\"ID\":" + record.get("lease") + "}"));
+    private void expireSession(String session) {
+        JsonNode record =
+                leader.readStoredKeys("@sys/consul/sessions/" + session).get(0);
+        assertThat(decodeValue(record))
+                .as("older members reject unknown fields")
+                .doesNotContainIgnoringCase("ending");
+        assertOk(leader.http().send("POST", "/v3/lease/revoke", "{\"ID\":" + record.get("lease") + "}"));
     }
 
     @Test
-    void the_end_of_a_session_moves_the_modify_index_and_starts_the_lock_delay() {
-        String next = leader.session(NO_DELAY);
+    void end_of_a_session_moves_the_modify_index_and_starts_the_lock_delay() {
+        String next = leader.createSession(NO_DELAY);
         for (boolean expires : List.of(true, false)) {
             String key = "ended/" + expires;
-            String session = leader.session("{'TTL':'600s','LockDelay':'60s'}");
+            String session = leader.createSession("{'TTL':'600s','LockDelay':'60s'}");
             leader.put(key + "?acquire=" + session, "a");
             leader.put(key, "b");
-            long held = leader.entry(key).path("ModifyIndex").asLong();
+            long held = leader.getEntry(key).path("ModifyIndex").asLong();
 
             if (expires) {
-                expire(session);
+                expireSession(session);
             } else {
-                leader.destroy(session);
+                leader.destroySession(session);
             }
 
-            long released = follower.entry(key).path("ModifyIndex").asLong();
+            long released = follower.getEntry(key).path("ModifyIndex").asLong();
             assertThat(released).isGreaterThan(held);
             assertThat(follower.put(key + "?cas=" + held, "c")).isFalse();
             assertThat(follower.put(key + "?acquire=" + next, "c")).isFalse();
             assertThat(follower.put(key + "?cas=" + released, "c")).isTrue();
-            assertThat(follower.entry(key).path("ModifyIndex").asLong()).isGreaterThan(released);
+            assertThat(follower.getEntry(key).path("ModifyIndex").asLong()).isGreaterThan(released);
         }
     }
 
     @Test
-    void an_expired_session_with_behavior_delete_takes_flags_and_lock_index_along() {
-        String session = leader.session("{'TTL':'600s','Behavior':'delete'}");
+    void session_expiry_with_delete_behavior_also_removes_flags_and_lock_index() {
+        String session = leader.createSession("{'TTL':'600s','Behavior':'delete'}");
         leader.put("gone/held?flags=3&acquire=" + session, "a");
         leader.put("gone/held?flags=4", "b");
         leader.put("gone/released?acquire=" + session, "a");
         leader.put("gone/released?flags=5&release=" + session, "a");
 
-        expire(session);
+        expireSession(session);
 
-        assertThat(ok(leader.get("gone/?recurse")).findValuesAsText("Flags")).containsExactly("5");
-        assertThat(leader.stored("@sys/consul/last-write/gone/")).isEmpty();
+        assertThat(assertOk(leader.get("gone/?recurse")).findValuesAsText("Flags"))
+                .containsExactly("5");
+        assertThat(leader.readStoredKeys("@sys/consul/last-write/gone/")).isEmpty();
         leader.put("gone/held", "c");
-        assertThat(leader.entry("gone/held").path("LockIndex").asInt()).isZero();
+        assertThat(leader.getEntry("gone/held").path("LockIndex").asInt()).isZero();
     }
 
     @Test
     void sessions_are_renewed_released_and_destroyed_while_the_store_is_full() {
-        String session = leader.session("{'TTL':'600s'}");
+        String session = leader.createSession("{'TTL':'600s'}");
         leader.put("full/a?acquire=" + session, "");
         leader.put("full/b?acquire=" + session, "");
         String alarm = "{\"action\":\"%s\",\"memberID\":1,\"alarm\":\"NOSPACE\"}";
-        ok(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("ACTIVATE")));
+        assertOk(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("ACTIVATE")));
         try {
             assertThat(follower.http().send("PUT", "/v1/kv/full/c", "x").status())
                     .isEqualTo(507);
-            ok(follower.http().send("PUT", "/v1/session/renew/" + session));
+            assertOk(follower.http().send("PUT", "/v1/session/renew/" + session));
             assertThat(follower.put("full/a?release=" + session, "x")).isTrue();
-            follower.destroy(session);
-            assertThat(ok(leader.get("full/?recurse")).findValues("Session")).isEmpty();
+            follower.destroySession(session);
+            assertThat(assertOk(leader.get("full/?recurse")).findValues("Session"))
+                    .isEmpty();
             assertThat(follower.delete("full/?recurse")).isTrue();
         } finally {
-            ok(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("DEACTIVATE")));
+            assertOk(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("DEACTIVATE")));
         }
     }
 }

@@ -42,19 +42,19 @@ class FilterExpressionTest {
                     Map.entry("Meta[\"a\"] != b", true));
             return leaves.get(random.nextInt(leaves.size()));
         }
-        Map.Entry<String, Boolean> one = randomFilter(random, random.nextInt(depth));
-        Map.Entry<String, Boolean> other = randomFilter(random, depth - 1);
+        Map.Entry<String, Boolean> left = randomFilter(random, random.nextInt(depth));
+        Map.Entry<String, Boolean> right = randomFilter(random, depth - 1);
         return switch (random.nextInt(3)) {
-            case 0 -> Map.entry("not " + one.getKey(), !one.getValue());
+            case 0 -> Map.entry("not " + left.getKey(), !left.getValue());
             case 1 ->
-                Map.entry("(" + one.getKey() + " and " + other.getKey() + ")", one.getValue() && other.getValue());
+                Map.entry("(" + left.getKey() + " and " + right.getKey() + ")", left.getValue() && right.getValue());
             default ->
-                Map.entry("(" + one.getKey() + " or " + other.getKey() + ")", one.getValue() || other.getValue());
+                Map.entry("(" + left.getKey() + " or " + right.getKey() + ")", left.getValue() || right.getValue());
         };
     }
 
     @Test
-    void random_expressions_have_their_logical_value() {
+    void random_boolean_expressions_evaluate_correctly() {
         Random random = new Random(1);
         for (int i = 0; i < 300; i++) {
             Map.Entry<String, Boolean> filter = randomFilter(random, 4);
@@ -130,10 +130,10 @@ class FilterExpressionTest {
     }
 
     @Test
-    void patterns_are_limited_together() {
-        String one = "ID matches `(a.){100}`";
-        assertThat(matches(one)).isFalse();
-        assertRejected(String.join(" or ", Collections.nCopies(20, one)), "consul_pattern_size");
+    void size_limit_applies_to_all_patterns_of_a_filter_combined() {
+        String filter = "ID matches `(a.){100}`";
+        assertThat(matches(filter)).isFalse();
+        assertRejected(String.join(" or ", Collections.nCopies(20, filter)), "consul_pattern_size");
         assertRejected("ID matches `(a{999})\\Q\\E{999}`", "consul_pattern_size");
         assertThat(matches("ID matches `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`"))
                 .isFalse();

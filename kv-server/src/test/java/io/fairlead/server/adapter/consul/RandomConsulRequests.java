@@ -53,7 +53,7 @@ final class RandomConsulRequests {
     }
 
     /** Returns the requests that deregister everything a random sequence may have registered. */
-    static List<Request> cleanUp() {
+    static List<Request> cleanupRequests() {
         List<Request> requests = new ArrayList<>();
         for (String host : HOSTS) {
             Stream.concat(
@@ -67,7 +67,7 @@ final class RandomConsulRequests {
     }
 
     Request next() {
-        host = random.nextInt(3) == 0 ? any(HOSTS) : host;
+        host = random.nextInt(3) == 0 ? pickRandom(HOSTS) : host;
         int kind = random.nextInt(20);
         if (kind >= 17 && !reads.isEmpty()) {
             // Repeats a recent read, to compare how its index changes.
@@ -81,7 +81,7 @@ final class RandomConsulRequests {
             case 11 ->
                 put(
                         "txn",
-                        Stream.generate(this::operation)
+                        Stream.generate(this::randomTxnOperation)
                                 .limit(1 + random.nextInt(3))
                                 .collect(Collectors.joining(",", "[", "]")));
             case 12, 13 -> get(keyOrSessionRead());
@@ -95,24 +95,25 @@ final class RandomConsulRequests {
 
     // Helpers for building requests
 
-    private String any(List<String> choices) {
+    private String pickRandom(List<String> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    private String any(String... choices) {
-        return any(List.of(choices));
+    private String pickRandom(String... choices) {
+        return pickRandom(List.of(choices));
     }
 
-    private String sometimes(int oneIn, String text) {
+    private String randomlyInclude(int oneIn, String text) {
         return random.nextInt(oneIn) == 0 ? text : "";
     }
 
-    private static String object(String... fields) {
+    private static String jsonObject(String... fields) {
         return Stream.of(fields).filter(field -> !field.isEmpty()).collect(Collectors.joining(",", "{", "}"));
     }
 
-    private static String query(String... parameters) {
-        String joined = Stream.of(parameters).filter(one -> !one.isEmpty()).collect(Collectors.joining("&"));
+    private static String queryString(String... parameters) {
+        String joined =
+                Stream.of(parameters).filter(parameter -> !parameter.isEmpty()).collect(Collectors.joining("&"));
         return joined.isEmpty() ? "" : "?" + joined;
     }
 
@@ -124,24 +125,25 @@ final class RandomConsulRequests {
         return new Request(host, "PUT", path, body.replace('\'', '"'));
     }
 
-    private String status() {
-        return any("passing", "passing", "warning", "critical");
+    private String randomStatus() {
+        return pickRandom("passing", "passing", "warning", "critical");
     }
 
-    private String checkId() {
-        return any("service:web", "service:web", "service:db", "service:web2:1", "service:web2:2", "disk", "extra");
+    private String randomCheckId() {
+        return pickRandom(
+                "service:web", "service:web", "service:db", "service:web2:1", "service:web2:2", "disk", "extra");
     }
 
-    private String session() {
+    private String randomSession() {
         return "<session " + random.nextInt(3) + ">";
     }
 
-    private String key() {
-        return keyPrefix + any("a", "a/b", "a/c/d", "lock", "lock");
+    private String randomKey() {
+        return keyPrefix + pickRandom("a", "a/b", "a/c/d", "lock", "lock");
     }
 
-    private String index(String key) {
-        return any("<index " + key + ">", "<index " + key + ">", "0", "1");
+    private String randomIndex(String key) {
+        return pickRandom("<index " + key + ">", "<index " + key + ">", "0", "1");
     }
 
     // Random write requests
@@ -156,34 +158,34 @@ final class RandomConsulRequests {
     }
 
     private String serviceFields(String id, String nameField) {
-        String fields = object(
+        String fields = jsonObject(
                 "'ID':'" + id + "','" + nameField + "':'" + serviceName(id, nameField) + "'",
-                sometimes(2, "'Address':'192.0.2." + (1 + random.nextInt(2)) + "'"),
-                sometimes(2, "'Port':" + any("80", "8080")),
-                sometimes(2, "'Tags':" + any("['blue']", "['Blue','v1']", "[]", "null")),
-                sometimes(3, "'Meta':{'version':'" + any("1", "2") + "'}"),
-                sometimes(5, "'Weights':{'Passing':5,'Warning':2}"));
+                randomlyInclude(2, "'Address':'192.0.2." + (1 + random.nextInt(2)) + "'"),
+                randomlyInclude(2, "'Port':" + pickRandom("80", "8080")),
+                randomlyInclude(2, "'Tags':" + pickRandom("['blue']", "['Blue','v1']", "[]", "null")),
+                randomlyInclude(3, "'Meta':{'version':'" + pickRandom("1", "2") + "'}"),
+                randomlyInclude(5, "'Weights':{'Passing':5,'Warning':2}"));
         return fields.substring(1, fields.length() - 1);
     }
 
     private String ttlCheck(String fields) {
-        return object(
+        return jsonObject(
                 fields,
                 "'TTL':'1h'",
-                sometimes(4, "'Notes':'a note'"),
-                random.nextInt(4) == 0 ? "" : "'Status':'" + status() + "'");
+                randomlyInclude(4, "'Notes':'a note'"),
+                random.nextInt(4) == 0 ? "" : "'Status':'" + randomStatus() + "'");
     }
 
     private Request agentWrite() {
-        String id = any(SERVICE_IDS);
+        String id = pickRandom(SERVICE_IDS);
         return switch (random.nextInt(14)) {
             case 0, 1, 2, 3, 4 ->
                 put(
                         "agent/service/register"
                                 + (wasInMaintenance.contains(host + id)
                                         ? ""
-                                        : sometimes(5, "?replace-existing-checks=true")),
-                        object(
+                                        : randomlyInclude(5, "?replace-existing-checks=true")),
+                        jsonObject(
                                 serviceFields(id, "Name"),
                                 random.nextInt(4) == 0
                                         ? ""
@@ -194,95 +196,107 @@ final class RandomConsulRequests {
             case 6 ->
                 put(
                         "agent/check/register",
-                        ttlCheck(any("'Name':'disk'", "'ID':'extra','Name':'Extra','ServiceID':'" + id + "'")));
-            case 7 -> put("agent/check/deregister/" + checkId(), "");
+                        ttlCheck(pickRandom("'Name':'disk'", "'ID':'extra','Name':'Extra','ServiceID':'" + id + "'")));
+            case 7 -> put("agent/check/deregister/" + randomCheckId(), "");
             case 8 -> {
                 wasInMaintenance.add(host + id);
                 yield put(
                         "agent/service/maintenance/" + id
-                                + query("enable=" + any("true", "false"), sometimes(2, "reason=work")),
+                                + queryString(
+                                        "enable=" + pickRandom("true", "false"), randomlyInclude(2, "reason=work")),
                         "");
             }
-            case 9 -> put("agent/maintenance?enable=" + any("true", "false", "false"), "");
+            case 9 -> put("agent/maintenance?enable=" + pickRandom("true", "false", "false"), "");
             case 10 ->
                 put(
-                        "agent/check/update/" + checkId(),
-                        object("'Status':'" + status() + "'", sometimes(2, "'Output':'text'")));
+                        "agent/check/update/" + randomCheckId(),
+                        jsonObject("'Status':'" + randomStatus() + "'", randomlyInclude(2, "'Output':'text'")));
             default ->
                 put(
-                        "agent/check/" + any("pass/", "pass/", "warn/", "fail/") + checkId()
-                                + sometimes(3, "?note=text"),
+                        "agent/check/" + pickRandom("pass/", "pass/", "warn/", "fail/") + randomCheckId()
+                                + randomlyInclude(3, "?note=text"),
                         "");
         };
     }
 
     private Request catalogWrite() {
-        String node = "'Node':'" + any(EXTERNAL) + "'";
-        String id = any(SERVICE_IDS);
+        String node = "'Node':'" + pickRandom(EXTERNAL) + "'";
+        String id = pickRandom(SERVICE_IDS);
         if (random.nextInt(4) == 0) {
             return put(
                     "catalog/deregister",
-                    object(node, any("", "'ServiceID':'" + id + "'", "'CheckID':'" + checkId() + "'")));
+                    jsonObject(
+                            node, pickRandom("", "'ServiceID':'" + id + "'", "'CheckID':'" + randomCheckId() + "'")));
         }
-        String check = any(
+        String check = pickRandom(
                 "'CheckID':'disk','Name':'Disk'",
                 "'CheckID':'service:" + id + "','Name':'Alive','ServiceID':'" + id + "'");
         return put(
                 "catalog/register",
-                object(
+                jsonObject(
                         node,
-                        "'Address':'198.51.100." + any("1", "1", "2") + "'",
-                        sometimes(3, "'NodeMeta':{'env':'" + any("prod", "test") + "'}"),
-                        sometimes(6, "'TaggedAddresses':{'wan':'203.0.113.1'}"),
-                        sometimes(6, "'SkipNodeUpdate':true"),
-                        sometimes(20, "'Datacenter':'elsewhere'"),
-                        random.nextInt(4) == 0 ? "" : "'Service':" + object(serviceFields(id, "Service")),
-                        sometimes(
+                        "'Address':'198.51.100." + pickRandom("1", "1", "2") + "'",
+                        randomlyInclude(3, "'NodeMeta':{'env':'" + pickRandom("prod", "test") + "'}"),
+                        randomlyInclude(6, "'TaggedAddresses':{'wan':'203.0.113.1'}"),
+                        randomlyInclude(6, "'SkipNodeUpdate':true"),
+                        randomlyInclude(20, "'Datacenter':'elsewhere'"),
+                        random.nextInt(4) == 0 ? "" : "'Service':" + jsonObject(serviceFields(id, "Service")),
+                        randomlyInclude(
                                 2,
                                 "'Check':"
-                                        + object(
+                                        + jsonObject(
                                                 check,
-                                                "'Status':'" + status() + "'",
-                                                sometimes(3, "'Output':'text'")))));
+                                                "'Status':'" + randomStatus() + "'",
+                                                randomlyInclude(3, "'Output':'text'")))));
     }
 
     private Request keyWrite() {
-        String key = key();
+        String key = randomKey();
         if (random.nextInt(5) == 0) {
             return new Request(
-                    host, "DELETE", "kv/" + key + any("", "?recurse", "?cas=" + index(key), "?dc=elsewhere"), "");
+                    host,
+                    "DELETE",
+                    "kv/" + key + pickRandom("", "?recurse", "?cas=" + randomIndex(key), "?dc=elsewhere"),
+                    "");
         }
-        String mode = any(
-                "", "", "cas=" + index(key), "acquire=" + session(), "acquire=" + session(), "release=" + session());
+        String mode = pickRandom(
+                "",
+                "",
+                "cas=" + randomIndex(key),
+                "acquire=" + randomSession(),
+                "acquire=" + randomSession(),
+                "release=" + randomSession());
         return put(
-                "kv/" + key + query(mode, sometimes(4, "flags=" + any("7", "18446744073709551615", "x"))),
-                any("", "1", "2"));
+                "kv/" + key
+                        + queryString(
+                                mode, randomlyInclude(4, "flags=" + pickRandom("7", "18446744073709551615", "x"))),
+                pickRandom("", "1", "2"));
     }
 
     private Request sessionWrite() {
         return switch (random.nextInt(6)) {
-            case 0 -> put("session/destroy/" + session(), "");
-            case 1 -> put("session/renew/" + session(), "");
+            case 0 -> put("session/destroy/" + randomSession(), "");
+            case 1 -> put("session/renew/" + randomSession(), "");
             default ->
                 put(
                         "session/create",
-                        object(
-                                "'LockDelay':" + any("'0s'", "'0s'", "'0s'", "'60s'"),
-                                sometimes(3, "'Name':'leader'"),
-                                sometimes(3, "'TTL':" + any("'1h'", "'3600s'", "'1s'")),
-                                sometimes(3, "'Behavior':'delete'"),
-                                sometimes(4, "'Node':'" + any(nodes) + "'"),
-                                any(
+                        jsonObject(
+                                "'LockDelay':" + pickRandom("'0s'", "'0s'", "'0s'", "'60s'"),
+                                randomlyInclude(3, "'Name':'leader'"),
+                                randomlyInclude(3, "'TTL':" + pickRandom("'1h'", "'3600s'", "'1s'")),
+                                randomlyInclude(3, "'Behavior':'delete'"),
+                                randomlyInclude(4, "'Node':'" + pickRandom(nodes) + "'"),
+                                pickRandom(
                                         "",
                                         "'Checks':[]",
-                                        "'NodeChecks':" + any("[]", "['disk']", "['serfHealth','disk']"),
-                                        "'Checks':['serfHealth','" + checkId() + "']",
-                                        "'ServiceChecks':[{'ID':'" + checkId() + "'}]")));
+                                        "'NodeChecks':" + pickRandom("[]", "['disk']", "['serfHealth','disk']"),
+                                        "'Checks':['serfHealth','" + randomCheckId() + "']",
+                                        "'ServiceChecks':[{'ID':'" + randomCheckId() + "'}]")));
         };
     }
 
-    private String operation() {
-        String verb = any(
+    private String randomTxnOperation() {
+        String verb = pickRandom(
                 "set",
                 "set",
                 "cas",
@@ -296,16 +310,16 @@ final class RandomConsulRequests {
                 "delete",
                 "delete-tree",
                 "delete-cas");
-        String key = key();
+        String key = randomKey();
         return "{'KV':"
-                + object(
+                + jsonObject(
                         "'Verb':'" + verb + "','Key':'" + key + "'",
                         // Always write a new value. Rewriting the same value changes the index only in Consul, which
                         // resets LockIndex.
                         "'Value':'" + (1000 + random.nextInt(9000)) + "'",
-                        sometimes(4, "'Flags':7"),
-                        "'Index':" + index(key),
-                        "'Session':'" + session() + "'")
+                        randomlyInclude(4, "'Flags':7"),
+                        "'Index':" + randomIndex(key),
+                        "'Session':'" + randomSession() + "'")
                 + "}";
     }
 
@@ -313,52 +327,61 @@ final class RandomConsulRequests {
 
     private String keyOrSessionRead() {
         return switch (random.nextInt(8)) {
-            case 0 -> "session/" + any("list", "info/" + session(), "node/" + any(nodes));
+            case 0 -> "session/" + pickRandom("list", "info/" + randomSession(), "node/" + pickRandom(nodes));
             case 1 -> "session/list";
             case 2, 3 ->
-                "kv/" + keyPrefix + any("", "a", "a/") + any("?recurse", "?keys", "?keys&separator=/", "?recurse&raw");
-            default -> "kv/" + key() + any("", "", "", "?raw", "?consistent", "?stale");
+                "kv/" + keyPrefix + pickRandom("", "a", "a/")
+                        + pickRandom("?recurse", "?keys", "?keys&separator=/", "?recurse&raw");
+            default -> "kv/" + randomKey() + pickRandom("", "", "", "?raw", "?consistent", "?stale");
         };
     }
 
-    private String filter(String... expressions) {
-        return sometimes(3, "filter=" + URLEncoder.encode(any(expressions), UTF_8));
+    private String randomFilter(String... expressions) {
+        return randomlyInclude(3, "filter=" + URLEncoder.encode(pickRandom(expressions), UTF_8));
     }
 
     private String discoveryRead() {
-        String service = any("web", "web", "db", "api");
-        String tag = sometimes(4, "tag=blue");
-        String meta = sometimes(6, "node-meta=env:prod");
-        String mode = sometimes(4, any("stale", "consistent", "max_stale=1m", "dc=dc1", "dc=elsewhere"));
-        Supplier<String> checks = () -> filter("Status != passing", "ServiceName == web", "note in Notes");
+        String service = pickRandom("web", "web", "db", "api");
+        String tag = randomlyInclude(4, "tag=blue");
+        String meta = randomlyInclude(6, "node-meta=env:prod");
+        String mode = randomlyInclude(4, pickRandom("stale", "consistent", "max_stale=1m", "dc=dc1", "dc=elsewhere"));
+        Supplier<String> checks = () -> randomFilter("Status != passing", "ServiceName == web", "note in Notes");
         Supplier<String> services =
-                () -> filter("Port == 80", "Meta.version != 1", "Tags is empty", "Service matches `^w`");
+                () -> randomFilter("Port == 80", "Meta.version != 1", "Tags is empty", "Service matches `^w`");
         return switch (random.nextInt(14)) {
-            case 0 -> "catalog/services" + query(meta, mode);
-            case 1 -> "catalog/nodes" + query(meta, mode, filter("Meta.env == prod", "env not in Meta"));
-            case 2 -> "catalog/" + any("node/", "node-services/") + any(nodes) + query(mode, services.get());
+            case 0 -> "catalog/services" + queryString(meta, mode);
+            case 1 -> "catalog/nodes" + queryString(meta, mode, randomFilter("Meta.env == prod", "env not in Meta"));
+            case 2 ->
+                "catalog/" + pickRandom("node/", "node-services/") + pickRandom(nodes)
+                        + queryString(mode, services.get());
             case 3, 4 ->
                 "catalog/service/" + service
-                        + query(tag, meta, mode, filter("ServicePort != 80", "NodeMeta.env == test", "Typo == 1"));
-            case 5 -> "health/checks/" + service + query(meta, mode, checks.get());
-            case 6 -> "health/node/" + any(nodes) + query(mode, checks.get());
-            case 7 -> "health/state/" + any("any", "passing", "warning", "critical") + query(meta, mode, checks.get());
-            case 8 -> "agent/services" + query(services.get());
-            case 9 -> "agent/checks" + query(checks.get());
-            case 10 ->
-                "agent/"
-                        + any(
-                                "service/" + any(SERVICE_IDS),
-                                "health/service/id/" + any(SERVICE_IDS),
-                                "health/service/name/" + service + "?format=text");
-            default ->
-                "health/service/" + service
-                        + query(
-                                sometimes(3, "passing"),
+                        + queryString(
                                 tag,
                                 meta,
                                 mode,
-                                filter(
+                                randomFilter("ServicePort != 80", "NodeMeta.env == test", "Typo == 1"));
+            case 5 -> "health/checks/" + service + queryString(meta, mode, checks.get());
+            case 6 -> "health/node/" + pickRandom(nodes) + queryString(mode, checks.get());
+            case 7 ->
+                "health/state/" + pickRandom("any", "passing", "warning", "critical")
+                        + queryString(meta, mode, checks.get());
+            case 8 -> "agent/services" + queryString(services.get());
+            case 9 -> "agent/checks" + queryString(checks.get());
+            case 10 ->
+                "agent/"
+                        + pickRandom(
+                                "service/" + pickRandom(SERVICE_IDS),
+                                "health/service/id/" + pickRandom(SERVICE_IDS),
+                                "health/service/name/" + service + "?format=text");
+            default ->
+                "health/service/" + service
+                        + queryString(
+                                randomlyInclude(3, "passing"),
+                                tag,
+                                meta,
+                                mode,
+                                randomFilter(
                                         "Checks.Status != passing",
                                         "Service.Meta.version == 2",
                                         "v1 in Service.Tags and Node.Node != ext1"));

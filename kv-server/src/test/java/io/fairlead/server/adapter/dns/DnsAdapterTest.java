@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.DocumentationShell;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.ManualShell;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("extended")
 class DnsAdapterTest {
     private static String dig(EmbeddedMember member, String question) throws Exception {
-        ManualShell.assumeInstalled("dig");
+        DocumentationShell.assumeInstalled("dig");
         Process dig = new ProcessBuilder(
                         ("dig +time=30 @127.0.0.1 -p " + member.dns().getPort() + " " + question).split(" ", -1))
                 .redirectErrorStream(true)
@@ -30,7 +30,7 @@ class DnsAdapterTest {
     }
 
     @Test
-    void a_name_has_the_healthy_instances_of_its_service(EmbeddedKv kv) throws Exception {
+    void service_name_resolves_to_its_healthy_instances(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
         HttpTester http = AdapterSupport.http(member);
         AdapterSupport.register(
@@ -54,7 +54,7 @@ class DnsAdapterTest {
     }
 
     @Test
-    void a_long_answer_comes_over_tcp(EmbeddedKv kv) throws Exception {
+    void large_response_is_truncated_and_retried_over_tcp(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
         HttpTester http = AdapterSupport.http(member);
         for (int i = 0; i < 100; i++) {
@@ -64,7 +64,7 @@ class DnsAdapterTest {
     }
 
     @Test
-    void the_heavier_instance_is_first_more_often(EmbeddedKv kv) throws Exception {
+    void instance_with_higher_weight_is_listed_first_more_often(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
         AdapterSupport.register(AdapterSupport.http(member), "uneven", "a", "'host':'192.0.2.1','weight':1");
         AdapterSupport.register(AdapterSupport.http(member), "uneven", "b", "'host':'192.0.2.2','weight':4");
@@ -80,9 +80,9 @@ class DnsAdapterTest {
 
     @ParameterizedTest
     @CsvSource({"app,NXDOMAIN", "nobody,REFUSED"})
-    void with_users_it_knows_what_its_own_user_may(String user, String status) throws Exception {
+    void queries_use_the_permissions_of_the_dns_user(String user, String status) throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().options("--dns-user=" + user).start()) {
-            AdapterSupport.enableUsers(AdapterSupport.http(kv.members().get(0)), "@sys/registry/");
+            AdapterSupport.enableAuthentication(AdapterSupport.http(kv.members().get(0)), "@sys/registry/");
             assertThat(dig(kv.members().get(0), "orders.public.fairlead")).contains("status: " + status);
         }
     }

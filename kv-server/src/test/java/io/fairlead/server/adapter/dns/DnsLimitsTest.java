@@ -61,7 +61,7 @@ class DnsLimitsTest {
                 "0001000000010000000000000161c00c00010001",
                 "00010000ffffffffffffffff"
             })
-    void a_malformed_query_gets_a_format_error(String hex, EmbeddedKv kv) throws Exception {
+    void malformed_query_gets_a_format_error(String hex, EmbeddedKv kv) throws Exception {
         try (Socket socket = connect(kv.members().get(0))) {
             send(socket, HexFormat.of().parseHex(hex));
             assertThat(receive(socket).getRcode()).isEqualTo(Rcode.FORMERR);
@@ -69,7 +69,7 @@ class DnsLimitsTest {
     }
 
     @Test
-    void a_client_that_does_not_read_holds_one_response_and_later_gets_all(EmbeddedKv kv) throws Exception {
+    void server_buffers_one_response_for_a_stalled_client_and_delivers_the_rest_later(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
         String metadata = IntStream.range(0, 40)
                 .mapToObj(i -> "'k" + i + "':'" + "v".repeat(200) + "'")
@@ -81,17 +81,17 @@ class DnsLimitsTest {
         byte[] query = Message.newQuery(
                         Record.newRecord(Name.fromString("wordy.public.fairlead."), Type.TXT, DClass.IN))
                 .toWire();
-        try (Socket deaf = connect(member);
+        try (Socket stalled = connect(member);
                 Socket other = connect(member)) {
             for (int i = 0; i < 400; i++) {
-                send(deaf, query);
+                send(stalled, query);
             }
             eventually(() -> assertThat(member.server().replica().memory().bytes(Use.RESPONSES))
                     .isBetween(1L, 65_535L));
             send(other, query);
             assertThat(receive(other).getSection(Section.ANSWER)).hasSize(7);
             for (int i = 0; i < 400; i++) {
-                assertThat(receive(deaf).getSection(Section.ANSWER)).hasSize(7);
+                assertThat(receive(stalled).getSection(Section.ANSWER)).hasSize(7);
             }
         }
     }

@@ -31,25 +31,25 @@ class DnsNamesTest {
         kv = EmbeddedKv.builder().options("--consul-datacenter=east").start();
         http = AdapterSupport.http(kv.members().get(0));
         dns = new DnsTester(kv.members().get(0));
-        agent(http, "'Name':'web','ID':'a','Address':'192.0.2.1','Port':80,'Tags':['v1','Blue','x.y']");
-        agent(
+        registerWithAgent(http, "'Name':'web','ID':'a','Address':'192.0.2.1','Port':80,'Tags':['v1','Blue','x.y']");
+        registerWithAgent(
                 http,
                 "'Name':'web','ID':'b','Address':'192.0.2.2','Port':81,'Weights':{'Passing':10,'Warning':2},'Check':{'TTL':'1h'}");
         put(http, "agent/check/warn/service:b", "");
-        agent(http, "'Name':'web','ID':'c','Address':'192.0.2.3','Tags':['down'],'Check':{'TTL':'1h'}");
-        agent(http, "'Name':'web','ID':'d','Address':'2001:db8::1','Port':83");
-        agent(http, "'Name':'v1.web','Address':'192.0.2.66'");
-        agent(http, "'Name':'_tcp','Address':'192.0.2.67','Tags':['_web']");
-        agent(http, "'Name':'db','Address':'db.example.org','Port':5432");
-        agent(http, "'Name':'alias','Address':'blue.web.service.consul'");
-        agent(http, "'Name':'loop','Address':'loop.service.consul'");
-        catalog("'Node':'Rack1.example','ID':'40e4a748-2192-161a-0510-9bf59fe950b5','Address':'203.0.113.1',"
+        registerWithAgent(http, "'Name':'web','ID':'c','Address':'192.0.2.3','Tags':['down'],'Check':{'TTL':'1h'}");
+        registerWithAgent(http, "'Name':'web','ID':'d','Address':'2001:db8::1','Port':83");
+        registerWithAgent(http, "'Name':'v1.web','Address':'192.0.2.66'");
+        registerWithAgent(http, "'Name':'_tcp','Address':'192.0.2.67','Tags':['_web']");
+        registerWithAgent(http, "'Name':'db','Address':'db.example.org','Port':5432");
+        registerWithAgent(http, "'Name':'alias','Address':'blue.web.service.consul'");
+        registerWithAgent(http, "'Name':'loop','Address':'loop.service.consul'");
+        registerInCatalog("'Node':'Rack1.example','ID':'40e4a748-2192-161a-0510-9bf59fe950b5','Address':'203.0.113.1',"
                 + "'NodeMeta':{'env':'prod','rfc1035-note':'plain text'},'Check':{'Name':'disk','Status':'warning'},"
                 + "'Service':{'Service':'cache','Port':6379,'Weights':{'Passing':5,'Warning':0}}");
-        catalog("'Node':'broken','Address':'203.0.113.2','Check':{'Name':'disk','Status':'critical'},"
+        registerInCatalog("'Node':'broken','Address':'203.0.113.2','Check':{'Name':'disk','Status':'critical'},"
                 + "'Service':{'Service':'cache','Port':6379}");
-        catalog("'Node':'six','Address':'2001:db8::6'");
-        catalog("'Node':'hosted','Address':'host.example.org'");
+        registerInCatalog("'Node':'six','Address':'2001:db8::6'");
+        registerInCatalog("'Node':'hosted','Address':'host.example.org'");
         for (int i = 0; i < 40; i++) {
             AdapterSupport.register(http, "many", "i" + i, "'host':'198.51.100." + i + "','port':80");
         }
@@ -60,16 +60,16 @@ class DnsNamesTest {
         kv.close();
     }
 
-    private static void agent(HttpTester http, String fields) {
+    private static void registerWithAgent(HttpTester http, String fields) {
         put(http, "agent/service/register", "{" + fields + "}");
     }
 
-    private static void catalog(String fields) {
+    private static void registerInCatalog(String fields) {
         put(http, "catalog/register", "{" + fields + "}");
     }
 
     private static void put(HttpTester http, String path, String body) {
-        HttpTester.Answer response = http.send("PUT", "/v1/" + path, body.replace('\'', '"'));
+        HttpTester.HttpResult response = http.send("PUT", "/v1/" + path, body.replace('\'', '"'));
         assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
@@ -116,51 +116,51 @@ class DnsNamesTest {
             192.in-addr.arpa              | PTR   | REFUSED
             fairlead                      | NS    | 7f000001.addr.fairlead.
             """)
-    void a_name_has_its_records(String name, String type, String expected) throws IOException {
-        assertThat(dns.answers(name, type)).isEqualTo(expected);
+    void name_resolves_to_the_expected_records(String name, String type, String expected) throws IOException {
+        assertThat(dns.resolve(name, type)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"web.service.consul", "web.public.fairlead"})
-    void an_instance_in_the_warning_state_has_its_warning_weight(String name) throws IOException {
-        assertThat(dns.answers(name, "SRV")).contains("1 2 81 c0000202.addr.");
+    void instance_in_the_warning_state_has_its_warning_weight(String name) throws IOException {
+        assertThat(dns.resolve(name, "SRV")).contains("1 2 81 c0000202.addr.");
     }
 
     @Test
-    void a_node_is_found_by_its_id_and_its_ipv6_address() throws IOException {
-        assertThat(dns.answers("40e4a748-2192-161a-0510-9bf59fe950b5.node.consul", "A"))
+    void node_is_found_by_its_id_and_its_ipv6_address() throws IOException {
+        assertThat(dns.resolve("40e4a748-2192-161a-0510-9bf59fe950b5.node.consul", "A"))
                 .isEqualTo("203.0.113.1");
-        assertThat(dns.answers(ReverseMap.fromAddress("2001:db8::6").toString(), "PTR"))
+        assertThat(dns.resolve(ReverseMap.fromAddress("2001:db8::6").toString(), "PTR"))
                 .isEqualTo("six.node.east.consul.");
     }
 
     @Test
-    void an_srv_response_has_the_address_and_metadata_of_the_node() throws IOException {
-        assertThat(DnsTester.data(dns.query("cache.service.consul", "SRV", null), Section.ADDITIONAL))
+    void srv_response_has_the_address_and_metadata_of_the_node() throws IOException {
+        assertThat(DnsTester.formatSection(dns.query("cache.service.consul", "SRV", null), Section.ADDITIONAL))
                 .isEqualTo("203.0.113.1; env=prod; plain text");
     }
 
     @Test
-    void an_operators_lower_weight_also_applies_in_the_warning_state() throws IOException {
-        agent(
+    void operators_lower_weight_also_applies_in_the_warning_state() throws IOException {
+        registerWithAgent(
                 http,
                 "'Name':'canary','Address':'192.0.2.30','Port':80,'Weights':{'Passing':9,'Warning':5},'Check':{'TTL':'1h','Status':'warning'}");
         assertThat(http.send("PATCH", "/registry/v1/services/canary/instances/canary", "{\"weight\":2}")
                         .status())
                 .isEqualTo(200);
 
-        assertThat(dns.answers("canary.service.consul", "SRV")).startsWith("1 2 80 ");
+        assertThat(dns.resolve("canary.service.consul", "SRV")).startsWith("1 2 80 ");
     }
 
     @Test
-    void the_members_are_the_name_servers() throws IOException {
+    void members_are_the_name_servers() throws IOException {
         Message response = dns.query("consul", "NS", null);
 
-        assertThat(DnsTester.data(response, Section.ANSWER))
+        assertThat(DnsTester.formatSection(response, Section.ANSWER))
                 .isEqualTo(kv.members().get(0).name() + ".node.east.consul.");
-        assertThat(DnsTester.data(response, Section.ADDITIONAL)).isEqualTo("127.0.0.1");
-        assertThat(dns.answers("consul", "SOA")).startsWith("ns.consul. hostmaster.consul. ");
-        assertThat(DnsTester.data(dns.query("absent.service.consul", "A", null), Section.AUTHORITY))
+        assertThat(DnsTester.formatSection(response, Section.ADDITIONAL)).isEqualTo("127.0.0.1");
+        assertThat(dns.resolve("consul", "SOA")).startsWith("ns.consul. hostmaster.consul. ");
+        assertThat(DnsTester.formatSection(dns.query("absent.service.consul", "A", null), Section.AUTHORITY))
                 .startsWith("ns.consul. ");
     }
 
@@ -174,7 +174,7 @@ class DnsNamesTest {
         "many.service.consul, SRV, 8192, 40, false",
         "many.service.consul, A, 0, 29, false"
     })
-    void a_udp_response_has_as_many_records_as_fit(
+    void udp_response_has_as_many_records_as_fit(
             String name, String type, int offered, int records, boolean isTruncated) throws IOException {
         Message response = dns.query(name, type, offered == 0 ? null : new OPTRecord(offered, 0, 0));
 
@@ -194,7 +194,7 @@ class DnsNamesTest {
     }
 
     @Test
-    void an_unknown_edns_version_gets_badvers() throws IOException {
+    void unknown_edns_version_gets_badvers() throws IOException {
         Message response = dns.query("web.service.consul", "A", new OPTRecord(1232, 0, 1));
 
         assertThat(response.getRcode()).isEqualTo(Rcode.BADVERS);
@@ -211,26 +211,27 @@ class DnsNamesTest {
             EmbeddedMember member = secured.members().get(0);
             HttpTester api = AdapterSupport.http(member);
             for (int i = 0; i < 70; i++) {
-                agent(api, "'Name':'open','ID':'i" + i + "','Address':'198.51.100." + i + "','Tags':['t" + i + "']");
+                registerWithAgent(
+                        api, "'Name':'open','ID':'i" + i + "','Address':'198.51.100." + i + "','Tags':['t" + i + "']");
             }
             put(
                     api,
                     "catalog/register",
                     "{'Node':'vault','Address':'192.0.2.9','Service':{'Service':'secret','Address':'192.0.2.8'}}");
             DnsTester client = new DnsTester(member);
-            assertThat(client.answers("secret.service.consul", "A")).isEqualTo("192.0.2.8");
+            assertThat(client.resolve("secret.service.consul", "A")).isEqualTo("192.0.2.8");
 
-            AdapterSupport.enableUsers(api, "@sys/registry/instances/public/DEFAULT_GROUP/open/");
+            AdapterSupport.enableAuthentication(api, "@sys/registry/instances/public/DEFAULT_GROUP/open/");
 
-            assertThat(client.answers("t7.open.service.consul", "A")).isEqualTo("198.51.100.7");
+            assertThat(client.resolve("t7.open.service.consul", "A")).isEqualTo("198.51.100.7");
             assertThat(client.query("open.service.consul", "A", null)
                             .getHeader()
                             .getFlag(Flags.TC))
                     .isTrue();
-            assertThat(client.answers("secret.service.consul", "A")).isEqualTo("NXDOMAIN");
-            assertThat(client.answers("vault.node.consul", "A")).isEqualTo("NXDOMAIN");
-            assertThat(client.answers("8.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
-            assertThat(client.answers("9.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
+            assertThat(client.resolve("secret.service.consul", "A")).isEqualTo("NXDOMAIN");
+            assertThat(client.resolve("vault.node.consul", "A")).isEqualTo("NXDOMAIN");
+            assertThat(client.resolve("8.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
+            assertThat(client.resolve("9.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
         }
     }
 }

@@ -35,16 +35,16 @@ record DnsTester(EmbeddedMember member) {
     }
 
     /** Sends a query and returns its answer records as sorted text, or the response code if there are none. */
-    String answers(String name, String type) throws IOException {
+    String resolve(String name, String type) throws IOException {
         Message response = query(name, type, null);
         return response.getSection(Section.ANSWER).isEmpty()
                 ? Rcode.string(response.getRcode())
-                : data(response, Section.ANSWER);
+                : formatSection(response, Section.ANSWER);
     }
 
-    static String data(Message response, int section) {
+    static String formatSection(Message response, int section) {
         return response.getSection(section).stream()
-                .map(one -> one.rdataToString().replace("\"", ""))
+                .map(record -> record.rdataToString().replace("\"", ""))
                 .sorted()
                 .collect(Collectors.joining("; "));
     }

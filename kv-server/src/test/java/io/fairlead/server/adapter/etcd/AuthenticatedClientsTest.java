@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests jetcd with password authentication against a cluster of three processes. */
 @Tag("extended")
 class AuthenticatedClientsTest {
-    private static final String ENDS_SOON = "--auth-token-ttl=2";
+    private static final String SHORT_TOKEN_TTL = "--auth-token-ttl=2";
 
     @TempDir
     private static Path directory;
@@ -38,17 +38,18 @@ class AuthenticatedClientsTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ProcessCluster(directory, 3);
-        cluster.setOptions(ENDS_SOON);
+        cluster.setOptions(SHORT_TOKEN_TTL);
         cluster.startAll();
         try (Client client = cluster.client()) {
             Auth auth = client.getAuthClient();
             for (String name : new String[] {"root", "ann"}) {
-                get(auth.userAdd(bytes(name), bytes(name)));
-                get(auth.roleAdd(bytes(name)));
-                get(auth.userGrantRole(bytes(name), bytes(name)));
+                awaitResult(auth.userAdd(bytes(name), bytes(name)));
+                awaitResult(auth.roleAdd(bytes(name)));
+                awaitResult(auth.userGrantRole(bytes(name), bytes(name)));
             }
-            get(auth.roleGrantPermission(bytes("ann"), bytes("ann/"), bytes("ann0"), Permission.Type.READWRITE));
-            get(auth.authEnable());
+            awaitResult(
+                    auth.roleGrantPermission(bytes("ann"), bytes("ann/"), bytes("ann0"), Permission.Type.READWRITE));
+            awaitResult(auth.authEnable());
         }
     }
 
@@ -57,15 +58,17 @@ class AuthenticatedClientsTest {
         cluster.close();
     }
 
-    private static <T> T get(CompletableFuture<T> answer) throws Exception {
-        return answer.get(60, TimeUnit.SECONDS);
+    private static <T> T awaitResult(CompletableFuture<T> response) throws Exception {
+        return response.get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void a_client_goes_on_while_its_tokens_expire_and_all_members_are_restarted() throws Exception {
+    void client_keeps_working_through_token_expiry_and_a_rolling_restart() throws Exception {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         try (Client ann = cluster.client("ann")) {
-            long before = get(ann.getKVClient().get(bytes("ann/"))).getHeader().getRevision();
+            long before = awaitResult(ann.getKVClient().get(bytes("ann/")))
+                    .getHeader()
+                    .getRevision();
             WatchOption all = WatchOption.builder()
                     .isPrefix(true)
                     .withRevision(before + 1) // jetcd creates the watch asynchronously.
@@ -74,78 +77,79 @@ class AuthenticatedClientsTest {
                     .watch(
                             bytes("ann/"),
                             all,
-                            response -> response.getEvents().forEach(event -> seen.add(text(event.getKeyValue()))));
-            get(ann.getKVClient().put(bytes("ann/0"), bytes("0")));
+                            response ->
+                                    response.getEvents().forEach(event -> seen.add(keyAsString(event.getKeyValue()))));
+            awaitResult(ann.getKVClient().put(bytes("ann/0"), bytes("0")));
             assertThat(seen.poll(60, TimeUnit.SECONDS)).isEqualTo("ann/0");
 
             for (int member = 0; member < cluster.size(); member++) {
                 cluster.kill(member);
                 cluster.start(member);
                 cluster.awaitServing(member); // The restart takes longer than the token TTL.
-                get(ann.getKVClient().put(bytes("ann/" + (member + 1)), bytes("x")));
+                awaitResult(ann.getKVClient().put(bytes("ann/" + (member + 1)), bytes("x")));
                 assertThat(seen.poll(60, TimeUnit.SECONDS)).isEqualTo("ann/" + (member + 1));
             }
         }
     }
 
-    private static String text(KeyValue pair) {
+    private static String keyAsString(KeyValue pair) {
         ByteSequence key = pair.getKey();
         return key.toString(StandardCharsets.UTF_8);
     }
 
     @Test
-    void a_client_is_told_what_it_may_not_do() {
+    void client_receives_permission_and_authentication_errors() {
         try (Client ann = cluster.client("ann");
-                Client stranger = cluster.client("bob")) {
-            assertThatThrownBy(() -> get(ann.getKVClient().put(bytes("bob/1"), bytes("x"))))
+                Client unknownUser = cluster.client("bob")) {
+            assertThatThrownBy(() -> awaitResult(ann.getKVClient().put(bytes("bob/1"), bytes("x"))))
                     .hasMessageContaining("permission denied");
-            assertThatThrownBy(() -> get(stranger.getKVClient().get(bytes("ann/1"))))
+            assertThatThrownBy(() -> awaitResult(unknownUser.getKVClient().get(bytes("ann/1"))))
                     .hasMessageContaining("UNAUTHENTICATED");
         }
     }
 
     @Test
-    void a_user_beyond_its_limits_is_told_which_and_others_go_on() throws Exception {
+    void exceeded_limit_is_named_in_the_error_and_other_users_are_unaffected() throws Exception {
         try (Client root = cluster.client("root");
                 Client ann = cluster.client("ann")) {
-            limit(root, "user/ann", "watches=1 leases=1");
-            limit(root, "prefix/ann/few/", "keys=1 bytes=100");
-            get(ann.getLeaseClient().grant(60));
-            assertThatThrownBy(() -> get(ann.getLeaseClient().grant(60)))
+            setLimit(root, "user/ann", "watches=1 leases=1");
+            setLimit(root, "prefix/ann/few/", "keys=1 bytes=100");
+            awaitResult(ann.getLeaseClient().grant(60));
+            assertThatThrownBy(() -> awaitResult(ann.getLeaseClient().grant(60)))
                     .hasMessageContaining("limit exceeded: 1 leases of user ann");
 
-            get(ann.getKVClient().put(bytes("ann/few/1"), bytes("x")));
-            assertThatThrownBy(() -> get(ann.getKVClient().put(bytes("ann/few/2"), bytes("x"))))
+            awaitResult(ann.getKVClient().put(bytes("ann/few/1"), bytes("x")));
+            assertThatThrownBy(() -> awaitResult(ann.getKVClient().put(bytes("ann/few/2"), bytes("x"))))
                     .hasMessageContaining("limit exceeded: 1 keys below ann/few/");
 
-            limit(root, "prefix/ann/slow/", "requests=0");
+            setLimit(root, "prefix/ann/slow/", "requests=0");
             // Each member enforces the limit only after it has applied the write.
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThatThrownBy(
-                                    () -> get(ann.getKVClient().get(bytes("ann/slow/1"))))
+                                    () -> awaitResult(ann.getKVClient().get(bytes("ann/slow/1"))))
                             .hasMessageContaining("limit exceeded: 0 requests per second below ann/slow/"));
-            get(ann.getKVClient().get(bytes("ann/1")));
-            get(root.getLeaseClient().grant(60));
+            awaitResult(ann.getKVClient().get(bytes("ann/1")));
+            awaitResult(root.getLeaseClient().grant(60));
         }
     }
 
     @Test
-    void who_may_not_read_a_prefix_uses_up_none_of_its_requests() throws Exception {
+    void denied_requests_do_not_consume_the_rate_limit_of_a_prefix() throws Exception {
         try (Client root = cluster.client("root");
                 Client ann = cluster.client("ann")) {
-            limit(root, "prefix/theirs/", "requests=1");
-            get(root.getKVClient().get(bytes("elsewhere")));
+            setLimit(root, "prefix/theirs/", "requests=1");
+            awaitResult(root.getKVClient().get(bytes("elsewhere")));
             for (int i = 0; i < 20; i++) {
-                assertThatThrownBy(() -> get(ann.getKVClient().get(bytes("theirs/1"))))
+                assertThatThrownBy(() -> awaitResult(ann.getKVClient().get(bytes("theirs/1"))))
                         .hasMessageContaining("permission denied");
-                assertThatThrownBy(() -> get(ann.getKVClient().put(bytes("theirs/1"), bytes("x"))))
+                assertThatThrownBy(() -> awaitResult(ann.getKVClient().put(bytes("theirs/1"), bytes("x"))))
                         .hasMessageContaining("permission denied");
             }
         }
     }
 
-    private static void limit(Client root, String of, String limit) throws Exception {
-        get(root.getKVClient().put(bytes("@sys/limits/" + of), bytes(limit)));
+    private static void setLimit(Client root, String target, String limit) throws Exception {
+        awaitResult(root.getKVClient().put(bytes("@sys/limits/" + target), bytes(limit)));
     }
 }

@@ -29,7 +29,7 @@ class BackupSafetyTest {
     private final List<String> peers =
             List.of("http://127.0.0.1:" + FreePort.next(), "http://127.0.0.1:" + FreePort.next());
 
-    private TestMember oneOfTwo(int index) throws IOException {
+    private TestMember startMember(int index) throws IOException {
         return new TestMember(
                 "--name=m" + index,
                 "--listen-peer-urls=" + peers.get(index),
@@ -37,7 +37,7 @@ class BackupSafetyTest {
                 "--initial-cluster=m0=" + peers.get(0) + ",m1=" + peers.get(1));
     }
 
-    private static String download(TestMember member) {
+    private static String downloadBackup(TestMember member) {
         return new HttpTester(member.port(), Duration.ofMinutes(1))
                 .send("POST", "/v3/maintenance/snapshot", "{}")
                 .body();
@@ -45,10 +45,10 @@ class BackupSafetyTest {
 
     @Test
     void member_without_a_quorum_serves_a_backup_only_after_it_has_joined() throws IOException {
-        try (TestMember member = oneOfTwo(0)) {
-            assertThat(download(member)).contains("has not joined").doesNotContain("blob");
+        try (TestMember member = startMember(0)) {
+            assertThat(downloadBackup(member)).contains("has not joined").doesNotContain("blob");
 
-            try (TestMember other = oneOfTwo(1)) {
+            try (TestMember other = startMember(1)) {
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> other.replica().standing().hasLeader());
                 // The two members can lose their leader again on an overloaded machine.
@@ -57,7 +57,7 @@ class BackupSafetyTest {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> !member.replica().standing().hasLeader());
 
-            assertThat(download(member)).contains("blob").doesNotContain("cannot take");
+            assertThat(downloadBackup(member)).contains("blob").doesNotContain("cannot take");
         }
     }
 
@@ -70,10 +70,10 @@ class BackupSafetyTest {
                             "/v3/maintenance/alarm",
                             "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\",\"memberID\":\""
                                     + Long.toUnsignedString(member.replica().memberId()) + "\"}");
-            assertThat(download(member)).contains("cannot take a backup: the CORRUPT alarm");
+            assertThat(downloadBackup(member)).contains("cannot take a backup: the CORRUPT alarm");
 
             member.replica().fence();
-            assertThat(download(member)).contains("cannot take a backup", "unusable");
+            assertThat(downloadBackup(member)).contains("cannot take a backup", "unusable");
         }
     }
 

@@ -46,7 +46,7 @@ class ClientProgramsTest {
     private final List<ClientProgram> programs = new ArrayList<>();
 
     @AfterEach
-    void endPrograms() {
+    void stopPrograms() {
         programs.forEach(ClientProgram::close);
     }
 
@@ -73,9 +73,9 @@ class ClientProgramsTest {
     @Test
     void etcdctl_keeps_services_locks_and_elections_when_the_leader_dies() throws Exception {
         assumeTrue(
-                ClientProgram.works(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version")),
+                ClientProgram.runsSuccessfully(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version")),
                 "etcdctl is not installed: apt-get install etcd-client");
-        keepsServicesLocksAndElectionsWhenTheLeaderDies(cluster(), role -> switch (role.get(0)) {
+        assertClientsSurviveFailover(cluster(), role -> switch (role.get(0)) {
             // The script restarts the watch, because etcdctl exits with code 5 if its member has no leader, also
             // against etcd.
             case "watch" -> List.of("sh", "-c", """
@@ -95,16 +95,16 @@ class ClientProgramsTest {
     @Test
     void npm_etcd3_keeps_services_locks_and_elections_when_the_leader_dies() throws Exception {
         assumeTrue(
-                ClientProgram.works(nodePath(), List.of("node", "-e", "require('etcd3')")),
+                ClientProgram.runsSuccessfully(nodePath(), List.of("node", "-e", "require('etcd3')")),
                 "npm's etcd3 is not installed: see .ci/run, which puts it into " + NODE_CLIENTS);
-        keepsServicesLocksAndElectionsWhenTheLeaderDies(cluster(), role -> {
+        assertClientsSurviveFailover(cluster(), role -> {
             List<String> command = new ArrayList<>(List.of("node", NODE_ROLES.toString()));
             command.addAll(role);
             return command;
         });
     }
 
-    private void keepsServicesLocksAndElectionsWhenTheLeaderDies(ProcessCluster cluster, Roles roles) throws Exception {
+    private void assertClientsSurviveFailover(ProcessCluster cluster, CommandFactory commands) throws Exception {
         try (Client client = cluster.client()) {
             client.getKVClient()
                     .delete(
@@ -112,25 +112,25 @@ class ClientProgramsTest {
                             DeleteOption.builder().withRange(bytes("\0")).build())
                     .get(60, TimeUnit.SECONDS);
         }
-        ClientProgram watcher = start(cluster, roles, "watch", "t/");
-        awaitWatching(cluster, watcher);
-        ClientProgram service = start(cluster, roles, "serve", "t/service", "10.0.0.7:80");
+        ClientProgram watcher = start(cluster, commands, "watch", "t/");
+        awaitWatchStarted(cluster, watcher);
+        ClientProgram service = start(cluster, commands, "serve", "t/service", "10.0.0.7:80");
         watcher.awaitLines("PUT", "t/service", "10.0.0.7:80");
-        ClientProgram holder = start(cluster, roles, "lock", "t/lock");
+        ClientProgram holder = start(cluster, commands, "lock", "t/lock");
         awaitFirstLine(holder);
-        ClientProgram next = start(cluster, roles, "lock", "t/lock");
-        ClientProgram elected = start(cluster, roles, "elect", "t/boss", "one");
+        ClientProgram next = start(cluster, commands, "lock", "t/lock");
+        ClientProgram elected = start(cluster, commands, "elect", "t/boss", "one");
         elected.awaitLines("one");
-        ClientProgram candidate = start(cluster, roles, "elect", "t/boss", "two");
+        ClientProgram candidate = start(cluster, commands, "elect", "t/boss", "two");
 
         // Wait until the clients are queued, because etcdctl exits if its member dies while it requests a lease or
         // joins the queue.
-        awaitWaiting(cluster, "t/boss/");
-        if (roles.command(List.of("lock", "")).get(0).equals("etcdctl")) {
-            awaitWaiting(cluster, "t/lock/");
+        awaitSecondContender(cluster, "t/boss/");
+        if (commands.command(List.of("lock", "")).get(0).equals("etcdctl")) {
+            awaitSecondContender(cluster, "t/lock/");
         }
         cluster.kill(cluster.leader());
-        awaitExpiryOfWhatIsNotRenewed(cluster, watcher);
+        awaitUnrenewedLeaseExpiry(cluster, watcher);
 
         assertThat(watcher.lines()).as("the service stays").doesNotContainSequence("DELETE", "t/service");
         assertThat(next.lines()).as("the lock is held").isEmpty();
@@ -145,7 +145,7 @@ class ClientProgramsTest {
         candidate.awaitLines("two");
     }
 
-    private ClientProgram start(ProcessCluster cluster, Roles roles, String... role) throws IOException {
+    private ClientProgram start(ProcessCluster cluster, CommandFactory commands, String... role) throws IOException {
         Map<String, String> environment = new HashMap<>(nodePath());
         List<String> endpoints = new ArrayList<>();
         for (int member = 0; member < cluster.size(); member++) {
@@ -154,13 +154,13 @@ class ClientProgramsTest {
         environment.put("ETCDCTL_API", "3");
         environment.put("ETCDCTL_ENDPOINTS", String.join(",", endpoints));
         environment.put("TTL", "" + TTL_SECONDS);
-        ClientProgram program = new ClientProgram(environment, roles.command(List.of(role)));
+        ClientProgram program = new ClientProgram(environment, commands.command(List.of(role)));
         programs.add(program);
         return program;
     }
 
     /** Writes a key until the watcher prints it, because etcdctl does not report when its watch has started. */
-    private static void awaitWatching(ProcessCluster cluster, ClientProgram watcher) {
+    private static void awaitWatchStarted(ProcessCluster cluster, ClientProgram watcher) {
         Awaitility.await("a watch begins")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(100))
@@ -172,9 +172,9 @@ class ClientProgramsTest {
                 });
     }
 
-    private static void awaitWaiting(ProcessCluster cluster, String line) {
+    private static void awaitSecondContender(ProcessCluster cluster, String prefix) {
         try (Client client = cluster.client()) {
-            Awaitility.await("a second contender is queued under " + line)
+            Awaitility.await("a second contender is queued under " + prefix)
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> client
                                     .getKVClient()
@@ -186,7 +186,7 @@ class ClientProgramsTest {
                                     .get(10, TimeUnit.SECONDS)
                                     .getKvs()
                                     .stream()
-                                    .filter(found -> found.getKey().toString().contains(line))
+                                    .filter(found -> found.getKey().toString().contains(prefix))
                                     .count()
                             == 2);
         }
@@ -203,7 +203,7 @@ class ClientProgramsTest {
      * Waits for a full TTL under the new leader, which proves that all remaining leases were renewed after the
      * failover.
      */
-    private void awaitExpiryOfWhatIsNotRenewed(ProcessCluster cluster, ClientProgram watcher) {
+    private void awaitUnrenewedLeaseExpiry(ProcessCluster cluster, ClientProgram watcher) {
         Awaitility.await("a new leader grants a lease")
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> {
@@ -231,7 +231,7 @@ class ClientProgramsTest {
     }
 
     /** Builds the command line that runs a client in a given role: watch, serve, lock or elect. */
-    private interface Roles {
+    private interface CommandFactory {
         List<String> command(List<String> role);
     }
 }

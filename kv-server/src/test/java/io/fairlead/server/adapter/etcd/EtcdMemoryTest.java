@@ -62,7 +62,7 @@ class EtcdMemoryTest {
     }
 
     @AfterEach
-    void everything_is_released() {
+    void assertAllMemoryIsReleased() {
         others.forEach(MemoryBudget.Account::close);
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(5))
@@ -71,7 +71,7 @@ class EtcdMemoryTest {
     }
 
     /** Uses up 75% of one category of the memory budget, so that only small requests are still admitted. */
-    private void fill(Use use) {
+    private void fillMemoryBudget(Use use) {
         MemoryBudget.Account other = memory.open(use);
         other.charge(memory.maxBytes(use) / 4 * 3);
         others.add(other);
@@ -82,7 +82,7 @@ class EtcdMemoryTest {
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
-    private static WatchRequest create(String key) {
+    private static WatchRequest createWatchRequest(String key) {
         return WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key)))
                 .build();
@@ -98,13 +98,13 @@ class EtcdMemoryTest {
     }
 
     @Test
-    void a_watch_without_memory_for_its_key_is_cancelled_and_the_stream_continues() throws Exception {
-        fill(Use.SUBSCRIPTIONS);
+    void watch_without_memory_for_its_key_is_cancelled_and_the_stream_continues() throws Exception {
+        fillMemoryBudget(Use.SUBSCRIPTIONS);
         try (var stream = watchStream()) {
-            stream.send(create(LONG_KEY));
+            stream.send(createWatchRequest(LONG_KEY));
             assertThat(stream.next().getCancelReason()).contains("ResourceExhausted", "subscription_memory_bytes");
 
-            stream.send(create("short"));
+            stream.send(createWatchRequest("short"));
             assertThat(stream.next().getCanceled()).isFalse();
             member.put("short", 0);
             assertThat(stream.next().getEventsCount()).isOne();
@@ -112,17 +112,17 @@ class EtcdMemoryTest {
     }
 
     @Test
-    void a_watch_stream_without_memory_for_its_queue_is_closed() throws Exception {
-        fill(Use.REQUESTS);
+    void watch_stream_without_memory_for_its_queue_is_closed() throws Exception {
+        fillMemoryBudget(Use.REQUESTS);
         try (var stream = watchStream()) {
-            stream.send(create(LONG_KEY));
+            stream.send(createWatchRequest(LONG_KEY));
             assertThat(stream.status().getDescription()).contains("request_memory_bytes");
         }
     }
 
     @Test
-    void a_lock_or_observer_without_memory_is_rejected_without_effect() throws Exception {
-        fill(Use.SUBSCRIPTIONS);
+    void lock_or_observer_without_memory_is_rejected_without_effect() throws Exception {
+        fillMemoryBudget(Use.SUBSCRIPTIONS);
         long revision = member.replica().revision();
 
         assertThatThrownBy(() -> member.call(
@@ -137,7 +137,7 @@ class EtcdMemoryTest {
     }
 
     @Test
-    void an_observer_ignores_further_requests() throws Exception {
+    void observer_ignores_further_requests() throws Exception {
         member.put("first/1", 0);
         member.put("second/1", 0);
         try (var stream = observe("first")) {
@@ -149,19 +149,19 @@ class EtcdMemoryTest {
     }
 
     @Test
-    void a_transaction_is_charged_by_its_parsed_size() {
-        TxnRequest request = nested(nested(TxnRequest.getDefaultInstance()));
+    void transaction_is_charged_by_its_parsed_size() {
+        TxnRequest request = nestInTransaction(nestInTransaction(TxnRequest.getDefaultInstance()));
         assertThat(member.call("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance())
                         .getResponsesCount())
                 .isEqualTo(40);
 
-        fill(Use.REQUESTS);
+        fillMemoryBudget(Use.REQUESTS);
 
         assertThatThrownBy(() -> member.call("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance()))
                 .hasMessageContaining("request_memory_bytes");
     }
 
-    private static TxnRequest nested(TxnRequest inner) {
+    private static TxnRequest nestInTransaction(TxnRequest inner) {
         return TxnRequest.newBuilder()
                 .addAllSuccess(Collections.nCopies(
                         40, RequestOp.newBuilder().setRequestTxn(inner).build()))
@@ -169,9 +169,9 @@ class EtcdMemoryTest {
     }
 
     @Test
-    void a_snapshot_request_without_permission_takes_no_place() throws Exception {
+    void unauthenticated_snapshot_request_does_not_count_toward_the_download_limit() throws Exception {
         try (TestMember secured = new TestMember("--bcrypt-cost=4")) {
-            AdapterSupport.enableUsers(new HttpTester(secured.port()));
+            AdapterSupport.enableAuthentication(new HttpTester(secured.port()));
             long before = EtcdLimits.SNAPSHOT_DOWNLOADS.timesExceeded();
             List<TestMember.Stream<SnapshotRequest, SnapshotResponse>> streams = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
@@ -190,7 +190,7 @@ class EtcdMemoryTest {
     }
 
     @Test
-    void a_large_reflection_request_is_not_echoed() throws Exception {
+    void large_reflection_request_is_not_echoed() throws Exception {
         try (var stream = member.stream(
                 "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
                 ServerReflectionRequest.getDefaultInstance(),
@@ -202,7 +202,7 @@ class EtcdMemoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_lock_request_that_waits_over_http_is_charged_as_a_subscription(boolean isGrpcWeb) throws Exception {
+    void lock_request_that_waits_over_http_is_charged_as_a_subscription(boolean isGrpcWeb) throws Exception {
         LockRequest lock = LockRequest.newBuilder()
                 .setName(utf8(isGrpcWeb + "n".repeat(10_000)))
                 .build();

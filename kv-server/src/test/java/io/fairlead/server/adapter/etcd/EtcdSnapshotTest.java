@@ -24,10 +24,10 @@ import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
-import io.fairlead.server.Calls;
 import io.fairlead.server.EtcdProcess;
 import io.fairlead.server.FreePort;
-import io.fairlead.server.OneMember;
+import io.fairlead.server.GrpcTestClient;
+import io.fairlead.server.InProcessMember;
 import io.fairlead.server.RestoredCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,12 +56,12 @@ class EtcdSnapshotTest {
     private final String peerUrl = "http://127.0.0.1:" + FreePort.next();
 
     @BeforeEach
-    void findPrograms() throws InterruptedException {
+    void assumeEtcdIsInstalled() throws InterruptedException {
         assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed: apt-get install etcd-server etcd-client");
     }
 
     /** Writes test data: many small keys, some large values, a lease, and both compacted and retained versions. */
-    private static void fill(Calls calls) {
+    private static void writeTestData(GrpcTestClient calls) {
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3_000).build();
         calls.call("etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
@@ -105,7 +105,7 @@ class EtcdSnapshotTest {
                 .build();
     }
 
-    private static void delete(Calls calls, String from, String to) {
+    private static void delete(GrpcTestClient calls, String from, String to) {
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(from))
                 .setRangeEnd(ByteString.copyFromUtf8(to))
@@ -113,7 +113,7 @@ class EtcdSnapshotTest {
         calls.call("etcdserverpb.KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance());
     }
 
-    private static RangeResponse range(Calls calls, long revision) {
+    private static RangeResponse range(GrpcTestClient calls, long revision) {
         RangeRequest all = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(new byte[1]))
                 .setRangeEnd(ByteString.copyFrom(new byte[1]))
@@ -122,14 +122,14 @@ class EtcdSnapshotTest {
         return calls.call("etcdserverpb.KV/Range", all, RangeResponse.getDefaultInstance());
     }
 
-    private static HashKVResponse hash(Calls calls, long revision) {
+    private static HashKVResponse hash(GrpcTestClient calls, long revision) {
         return calls.call(
                 "etcdserverpb.Maintenance/HashKV",
                 HashKVRequest.newBuilder().setRevision(revision).build(),
                 HashKVResponse.getDefaultInstance());
     }
 
-    private static LeaseTimeToLiveResponse lease(Calls calls) {
+    private static LeaseTimeToLiveResponse lease(GrpcTestClient calls) {
         return calls.call(
                 "etcdserverpb.Lease/LeaseTimeToLive",
                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build(),
@@ -137,113 +137,113 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void etcd_goes_on_with_what_was_here() throws Exception {
+    void etcd_restores_a_fairlead_snapshot() throws Exception {
         Path snapshot = directory.resolve("snapshot.db");
         Path data = directory.resolve("etcd");
-        try (OneMember member = new OneMember(directory);
-                Calls ours = new Calls(member.port())) {
-            fill(ours);
+        try (InProcessMember member = new InProcessMember(directory);
+                GrpcTestClient fairlead = new GrpcTestClient(member.port())) {
+            writeTestData(fairlead);
             EtcdProcess.etcdctl("--endpoints=" + member.url(), "snapshot", "save", snapshot.toString());
             assertThat(EtcdProcess.etcdctl("snapshot", "status", snapshot.toString(), "--write-out=json"))
-                    .contains("\"revision\":" + range(ours, 0).getHeader().getRevision() + ",");
+                    .contains("\"revision\":" + range(fairlead, 0).getHeader().getRevision() + ",");
             EtcdProcess.restore(snapshot, data, peerUrl);
 
             try (EtcdProcess etcd = new EtcdProcess(data, peerUrl)) {
-                Calls theirs = etcd.calls();
-                long newest = range(ours, 0).getHeader().getRevision();
-                assertThat(range(theirs, 0).getHeader().getRevision()).isEqualTo(newest);
+                GrpcTestClient reference = etcd.grpcClient();
+                long newest = range(fairlead, 0).getHeader().getRevision();
+                assertThat(range(reference, 0).getHeader().getRevision()).isEqualTo(newest);
                 for (long revision : new long[] {newest, newest - 1, newest - 3, newest - 50}) {
                     assertSame(
-                            range(ours, revision).getKvsList(),
-                            range(theirs, revision).getKvsList());
-                    assertThat(hash(theirs, revision).getHash())
-                            .isEqualTo(hash(ours, revision).getHash());
+                            range(fairlead, revision).getKvsList(),
+                            range(reference, revision).getKvsList());
+                    assertThat(hash(reference, revision).getHash())
+                            .isEqualTo(hash(fairlead, revision).getHash());
                 }
-                assertThat(hash(theirs, 0).getCompactRevision())
-                        .isEqualTo(hash(ours, 0).getCompactRevision());
-                assertThat(lease(theirs).getGrantedTTL()).isEqualTo(3_000);
-                assertThat(lease(theirs).getKeysList())
-                        .containsExactlyInAnyOrderElementsOf(lease(ours).getKeysList());
-                delete(theirs, "a", "z"); // A large deletion makes bbolt rebalance the restored pages.
-                assertThat(range(theirs, 0).getKvsList()).isEmpty();
+                assertThat(hash(reference, 0).getCompactRevision())
+                        .isEqualTo(hash(fairlead, 0).getCompactRevision());
+                assertThat(lease(reference).getGrantedTTL()).isEqualTo(3_000);
+                assertThat(lease(reference).getKeysList())
+                        .containsExactlyInAnyOrderElementsOf(lease(fairlead).getKeysList());
+                delete(reference, "a", "z"); // A large deletion makes bbolt rebalance the restored pages.
+                assertThat(range(reference, 0).getKvsList()).isEmpty();
             }
         }
     }
 
-    private static void assertSame(List<KeyValue> ours, List<KeyValue> theirs) {
-        assertThat(ours.equals(theirs))
+    private static void assertSame(List<KeyValue> fairlead, List<KeyValue> reference) {
+        assertThat(fairlead.equals(reference))
                 .as("the same keys, values and revisions")
                 .isTrue();
     }
 
     @Test
-    void a_member_of_ours_goes_on_with_what_was_in_an_etcd() throws Exception {
+    void fairlead_restores_an_etcd_snapshot() throws Exception {
         Path snapshot = directory.resolve("snapshot.db");
         try (EtcdProcess etcd = new EtcdProcess(directory.resolve("etcd"), peerUrl)) {
-            Calls theirs = etcd.calls();
-            fill(theirs);
+            GrpcTestClient reference = etcd.grpcClient();
+            writeTestData(reference);
             EtcdProcess.etcdctl("--endpoints=" + etcd.url(), "snapshot", "save", snapshot.toString());
-            List<Path> made = RestoredCluster.restore(
+            List<Path> restored = RestoredCluster.restore(
                     snapshot, KvRestore.Terms.EXACT, "", "etcd-cluster", directory.resolve("restored"));
-            Files.move(made.get(0), directory.resolve("data"));
+            Files.move(restored.get(0), directory.resolve("data"));
 
-            try (OneMember member = new OneMember(directory);
-                    Calls ours = new Calls(member.port())) {
-                long newest = range(theirs, 0).getHeader().getRevision();
-                assertThat(range(ours, 0).getHeader().getRevision()).isEqualTo(newest);
+            try (InProcessMember member = new InProcessMember(directory);
+                    GrpcTestClient fairlead = new GrpcTestClient(member.port())) {
+                long newest = range(reference, 0).getHeader().getRevision();
+                assertThat(range(fairlead, 0).getHeader().getRevision()).isEqualTo(newest);
                 for (long revision : new long[] {newest, newest - 1, newest - 50}) {
                     assertSame(
-                            range(theirs, revision).getKvsList(),
-                            range(ours, revision).getKvsList());
-                    assertThat(hash(ours, revision).getHash())
-                            .isEqualTo(hash(theirs, revision).getHash());
+                            range(reference, revision).getKvsList(),
+                            range(fairlead, revision).getKvsList());
+                    assertThat(hash(fairlead, revision).getHash())
+                            .isEqualTo(hash(reference, revision).getHash());
                 }
-                assertThat(lease(ours).getKeysList())
-                        .containsExactlyInAnyOrderElementsOf(lease(theirs).getKeysList());
+                assertThat(lease(fairlead).getKeysList())
+                        .containsExactlyInAnyOrderElementsOf(lease(reference).getKeysList());
             }
         }
     }
 
     /** The last writes that etcd acknowledged are only in its write-ahead log, and not yet in its database. */
     @Test
-    void a_member_of_ours_goes_on_where_an_etcd_was_killed() throws Exception {
+    void fairlead_restores_the_data_directory_of_a_killed_etcd() throws Exception {
         Path data = directory.resolve("etcd");
         long newest;
         HashKVResponse hash;
         LeaseTimeToLiveResponse lease;
         try (EtcdProcess etcd = new EtcdProcess(data, peerUrl)) {
-            Calls theirs = etcd.calls();
-            fill(theirs);
+            GrpcTestClient reference = etcd.grpcClient();
+            writeTestData(reference);
             EtcdProcess.etcdctl("--endpoints=" + etcd.url(), "role", "add", "late");
-            delete(theirs, "key5/", "key5/1");
-            newest = range(theirs, 0).getHeader().getRevision();
-            hash = hash(theirs, newest);
-            lease = lease(theirs);
+            delete(reference, "key5/", "key5/1");
+            newest = range(reference, 0).getHeader().getRevision();
+            hash = hash(reference, newest);
+            lease = lease(reference);
             assertThatThrownBy(() -> KvRestore.verify(data)).hasMessageContaining("a running etcd member has locked");
             etcd.kill();
         }
 
-        List<Path> made =
+        List<Path> restored =
                 RestoredCluster.restore(data, KvRestore.Terms.EXACT, "", "etcd-cluster", directory.resolve("restored"));
-        Files.move(made.get(0), directory.resolve("data"));
+        Files.move(restored.get(0), directory.resolve("data"));
 
-        try (OneMember member = new OneMember(directory);
-                Calls ours = new Calls(member.port())) {
-            assertThat(range(ours, 0).getHeader().getRevision()).isEqualTo(newest);
-            assertThat(hash(ours, newest).getHash()).isEqualTo(hash.getHash());
-            assertThat(lease(ours).getKeysList()).containsExactlyInAnyOrderElementsOf(lease.getKeysList());
+        try (InProcessMember member = new InProcessMember(directory);
+                GrpcTestClient fairlead = new GrpcTestClient(member.port())) {
+            assertThat(range(fairlead, 0).getHeader().getRevision()).isEqualTo(newest);
+            assertThat(hash(fairlead, newest).getHash()).isEqualTo(hash.getHash());
+            assertThat(lease(fairlead).getKeysList()).containsExactlyInAnyOrderElementsOf(lease.getKeysList());
             assertThat(EtcdProcess.etcdctl("--endpoints=" + member.url(), "role", "list"))
                     .isEqualTo("late\n");
         }
     }
 
     @Test
-    void what_etcd_writes_is_read_here() throws Exception {
+    void bbolt_reader_reads_a_snapshot_written_by_etcd() throws Exception {
         Path snapshot = directory.resolve("snapshot.db");
         Map<String, KeyValue> expected = new TreeMap<>();
         try (EtcdProcess etcd = new EtcdProcess(directory.resolve("etcd"), peerUrl)) {
-            fill(etcd.calls());
-            range(etcd.calls(), 0)
+            writeTestData(etcd.grpcClient());
+            range(etcd.grpcClient(), 0)
                     .getKvsList()
                     .forEach(keyValue -> expected.put(keyValue.getKey().toStringUtf8(), keyValue));
             EtcdProcess.etcdctl("--endpoints=" + etcd.url(), "snapshot", "save", snapshot.toString());

@@ -27,26 +27,26 @@ class EtcdctlTest {
     Path directory;
 
     @Test
-    void prints_what_it_prints_against_etcd() throws Exception {
+    void etcdctl_output_matches_the_transcript_recorded_against_etcd() throws Exception {
         assumeTrue(isInstalled(), "etcdctl is not installed: apt-get install etcd-client");
-        Transcript recorded = recorded();
+        Transcript recorded = loadTranscript();
         String endpoint = System.getProperty("etcdctl.record");
         if (endpoint != null) {
             Files.writeString(
                     Path.of("target/transcript.txt"),
-                    recorded.repeat(endpoint, directory).toString());
+                    recorded.replay(endpoint, directory).toString());
             return;
         }
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
 
-            Transcript now = recorded.repeat(cluster.clientUrl(0).replace("http://", ""), directory);
+            Transcript actual = recorded.replay(cluster.clientUrl(0).replace("http://", ""), directory);
 
-            assertThat(now.toString()).isEqualTo(recorded.toString());
+            assertThat(actual.toString()).isEqualTo(recorded.toString());
         }
     }
 
-    private static Transcript recorded() throws IOException {
+    private static Transcript loadTranscript() throws IOException {
         try (InputStream in = Objects.requireNonNull(EtcdctlTest.class.getResourceAsStream(RECORDED))) {
             return Transcript.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

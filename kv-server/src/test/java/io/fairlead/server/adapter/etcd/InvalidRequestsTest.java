@@ -100,7 +100,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void a_request_without_a_key_is_refused() {
+    void request_without_a_key_is_refused() {
         assertFails(() -> kv.put(put("", "v")), Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided");
         assertFails(
                 () -> kv.range(RangeRequest.getDefaultInstance()),
@@ -109,7 +109,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void contradictions_in_a_put_are_refused() {
+    void put_with_conflicting_options_or_an_unknown_lease_is_rejected() {
         assertFails(
                 () -> kv.put(put("k", "v").toBuilder().setIgnoreValue(true).build()),
                 Status.Code.INVALID_ARGUMENT,
@@ -135,7 +135,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void a_transaction_is_checked_before_anything_of_it_is_done() {
+    void invalid_transaction_is_rejected_before_any_operation_runs() {
         assertFails(
                 () -> kv.txn(TxnRequest.newBuilder()
                         .addSuccess(putOp("twice"))
@@ -158,7 +158,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void a_revision_that_is_gone_or_to_come_is_out_of_range() {
+    void compacted_and_future_revisions_are_out_of_range() {
         long first = kv.put(put("history", "1")).getHeader().getRevision();
         kv.put(put("history", "2"));
         kv.compact(CompactionRequest.newBuilder().setRevision(first + 1).build());
@@ -185,7 +185,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void a_request_beyond_the_limit_is_refused_and_one_far_beyond_it_is_not_even_read() {
+    void oversized_requests_are_rejected() {
         assertFails(
                 () -> kv.put(put("large", "x".repeat(MAX_REQUEST_BYTES))),
                 Status.Code.INVALID_ARGUMENT,
@@ -198,7 +198,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void a_call_that_requires_a_leader_is_served_where_there_is_one() {
+    void call_that_requires_a_leader_succeeds_when_a_leader_exists() {
         Metadata metadata = new Metadata();
         metadata.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
 
@@ -208,7 +208,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void a_call_without_a_request_is_answered() throws Exception {
+    void unary_call_without_a_request_fails_with_an_internal_error() throws Exception {
         CompletableFuture<Status> closed = new CompletableFuture<>();
         ClientCall<PutRequest, ?> call = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
         start(call, closed);
@@ -218,7 +218,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void a_call_with_two_requests_does_the_first_only() throws Exception {
+    void unary_call_with_two_requests_executes_only_the_first() throws Exception {
         CompletableFuture<Status> closed = new CompletableFuture<>();
         ClientCall<PutRequest, ?> call = channel.newCall(
                 KVGrpc.getPutMethod().toBuilder()
@@ -279,7 +279,7 @@ class InvalidRequestsTest {
     }
 
     @Test
-    void pages_answer_as_etcds() throws Exception {
+    void health_version_and_metrics_endpoints_match_etcd() throws Exception {
         HttpClient http = HttpClient.newHttpClient();
         // The member also makes proposals in the background.
         AdapterSupport.eventually(
@@ -314,7 +314,7 @@ class InvalidRequestsTest {
 
     /** Single sign-on systems and proxies add kilobytes of headers. HTTP/1.1 must accept as much as HTTP/2. */
     @Test
-    void long_headers_and_addresses_are_taken_over_http_1() throws Exception {
+    void long_headers_and_urls_are_accepted_over_http_1() throws Exception {
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         String megabyte = "x".repeat(1 << 20);

@@ -79,14 +79,15 @@ class JetcdTest {
     }
 
     @Test
-    void a_service_is_found_while_it_renews_and_gone_when_it_dies() throws Exception {
+    void leased_key_survives_a_failover_and_is_deleted_when_renewals_stop() throws Exception {
         Queue<String> seen = watch("services/");
         AtomicInteger renewals = new AtomicInteger();
         Client service = cluster.client();
-        long lease = answer(() -> service.getLeaseClient().grant(TTL_SECONDS)).getID();
+        long lease = callWithRetries(() -> service.getLeaseClient().grant(TTL_SECONDS))
+                .getID();
         service.getLeaseClient()
                 .keepAlive(lease, Observers.observer((LeaseKeepAliveResponse renewed) -> renewals.incrementAndGet()));
-        answer(() -> service.getKVClient()
+        callWithRetries(() -> service.getKVClient()
                 .put(
                         bytes("services/greeter"),
                         bytes("10.0.0.7:80"),
@@ -105,13 +106,13 @@ class JetcdTest {
     }
 
     @Test
-    void what_one_member_tells_of_can_be_read_at_the_others() throws Exception {
+    void revision_acknowledged_by_one_member_is_readable_on_all_members() throws Exception {
         try (Client first = cluster.client(0);
                 Client second = cluster.client(1);
                 Client third = cluster.client(2)) {
             for (int i = 0; i < 100; i++) {
                 ByteSequence value = bytes("v" + i);
-                GetOption atThatTime = GetOption.builder()
+                GetOption atRevision = GetOption.builder()
                         .withRevision(first.getKVClient()
                                 .put(bytes("told"), value)
                                 .get(10, TimeUnit.SECONDS)
@@ -121,7 +122,7 @@ class JetcdTest {
                         .build();
                 for (Client other : List.of(second, third)) {
                     List<KeyValue> found = other.getKVClient()
-                            .get(bytes("told"), atThatTime)
+                            .get(bytes("told"), atRevision)
                             .get(10, TimeUnit.SECONDS)
                             .getKvs();
                     assertThat(found).extracting(KeyValue::getValue).containsExactly(value);
@@ -131,14 +132,14 @@ class JetcdTest {
     }
 
     @Test
-    void a_watcher_sees_every_write_once_and_in_order_while_members_die_and_return() throws Exception {
+    void watcher_sees_every_write_once_and_in_order_while_members_die_and_return() throws Exception {
         Queue<String> seen = watch("n/");
         List<String> written = new ArrayList<>();
         for (int round = 0; round < 3; round++) {
             int victim = round == 1 ? (cluster.leader() + 1) % 3 : cluster.leader();
-            writeTo(written, 100);
+            writeKeys(written, 100);
             cluster.kill(victim);
-            writeTo(written, 100);
+            writeKeys(written, 100);
             cluster.start(victim);
             cluster.awaitServing(victim);
         }
@@ -149,25 +150,28 @@ class JetcdTest {
     }
 
     @Test
-    void a_lock_admits_one_at_a_time_while_the_leader_dies() throws Exception {
+    void lock_stays_exclusive_during_a_failover() throws Exception {
         int rounds = 30;
-        AtomicInteger inside = new AtomicInteger();
+        AtomicInteger holders = new AtomicInteger();
         AtomicInteger entered = new AtomicInteger();
         ExecutorService workers = Executors.newFixedThreadPool(3);
-        List<Future<?>> ends = new ArrayList<>();
+        List<Future<?>> results = new ArrayList<>();
         for (int worker = 0; worker < 3; worker++) {
-            ends.add(workers.submit(() -> {
-                try (Client own = cluster.client()) {
-                    long lease = answer(() -> own.getLeaseClient().grant(60)).getID();
+            results.add(workers.submit(() -> {
+                try (Client workerClient = cluster.client()) {
+                    long lease = callWithRetries(
+                                    () -> workerClient.getLeaseClient().grant(60))
+                            .getID();
                     for (int round = 0; round < rounds; round++) {
-                        ByteSequence held = answer(() -> own.getLockClient().lock(bytes("lock"), lease))
+                        ByteSequence held = callWithRetries(
+                                        () -> workerClient.getLockClient().lock(bytes("lock"), lease))
                                 .getKey();
-                        assertThat(inside.incrementAndGet())
+                        assertThat(holders.incrementAndGet())
                                 .as("holders of the lock")
                                 .isOne();
                         entered.incrementAndGet();
-                        inside.decrementAndGet();
-                        answer(() -> own.getLockClient().unlock(held));
+                        holders.decrementAndGet();
+                        callWithRetries(() -> workerClient.getLockClient().unlock(held));
                     }
                 }
                 return null;
@@ -177,20 +181,20 @@ class JetcdTest {
 
         cluster.kill(cluster.leader());
 
-        for (Future<?> end : ends) {
-            end.get(90, TimeUnit.SECONDS);
+        for (Future<?> result : results) {
+            result.get(90, TimeUnit.SECONDS);
         }
         workers.shutdown();
         assertThat(entered).hasValue(3 * rounds);
     }
 
     @Test
-    void an_election_passes_on_when_the_elected_dies_together_with_the_leader() throws Exception {
+    void next_candidate_wins_when_the_election_holder_and_the_raft_leader_both_die() throws Exception {
         Queue<String> observed = new ConcurrentLinkedQueue<>();
         client.getElectionClient().observe(bytes("boss"), new Election.Listener() {
             @Override
             public void onNext(LeaderResponse leader) {
-                observed.add(text(leader.getKv().getValue()));
+                observed.add(toUtf8String(leader.getKv().getValue()));
             }
 
             @Override
@@ -205,10 +209,11 @@ class JetcdTest {
         });
         Client first = cluster.client();
         long firstLease =
-                answer(() -> first.getLeaseClient().grant(TTL_SECONDS)).getID();
-        answer(() -> first.getElectionClient().campaign(bytes("boss"), firstLease, bytes("first")));
+                callWithRetries(() -> first.getLeaseClient().grant(TTL_SECONDS)).getID();
+        callWithRetries(() -> first.getElectionClient().campaign(bytes("boss"), firstLease, bytes("first")));
         await("the first is observed").until(() -> observed.contains("first"));
-        long secondLease = answer(() -> client.getLeaseClient().grant(60)).getID();
+        long secondLease =
+                callWithRetries(() -> client.getLeaseClient().grant(60)).getID();
         CompletableFuture<CampaignResponse> second =
                 client.getElectionClient().campaign(bytes("boss"), secondLease, bytes("second"));
 
@@ -219,11 +224,11 @@ class JetcdTest {
             second.get(30, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             // The call was waiting on the killed member, so retry it.
-            answer(() -> client.getElectionClient().campaign(bytes("boss"), secondLease, bytes("second")));
+            callWithRetries(() -> client.getElectionClient().campaign(bytes("boss"), secondLease, bytes("second")));
         }
-        KeyValue leader =
-                answer(() -> client.getElectionClient().leader(bytes("boss"))).getKv();
-        assertThat(text(leader.getValue())).isEqualTo("second");
+        KeyValue leader = callWithRetries(() -> client.getElectionClient().leader(bytes("boss")))
+                .getKv();
+        assertThat(toUtf8String(leader.getValue())).isEqualTo("second");
     }
 
     /** Watches a prefix, and returns the queue that receives a description of each event. */
@@ -243,8 +248,8 @@ class JetcdTest {
                             for (WatchEvent event : response.getEvents()) {
                                 boolean put = event.getEventType() == WatchEvent.EventType.PUT;
                                 seen.add(event.getEventType() + " "
-                                        + text(event.getKeyValue().getKey()) + " "
-                                        + text((put ? event.getKeyValue() : event.getPrevKV()).getValue()));
+                                        + toUtf8String(event.getKeyValue().getKey()) + " "
+                                        + toUtf8String((put ? event.getKeyValue() : event.getPrevKV()).getValue()));
                             }
                         },
                         error -> {}); // jetcd reconnects the watcher after a connection error.
@@ -253,24 +258,24 @@ class JetcdTest {
     }
 
     /** Creates more keys. Each write is conditional, so it takes effect only once even if it is retried. */
-    private void writeTo(List<String> written, int count) throws Exception {
+    private void writeKeys(List<String> written, int count) throws Exception {
         for (int i = 0; i < count; i++) {
             ByteSequence key = bytes("n/" + written.size());
-            answer(() -> client.getKVClient()
+            callWithRetries(() -> client.getKVClient()
                     .txn()
                     .If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.version(0)))
                     .Then(Op.put(key, bytes("v"), PutOption.DEFAULT))
                     .commit());
-            written.add("PUT " + text(key) + " v");
+            written.add("PUT " + toUtf8String(key) + " v");
         }
     }
 
     /** Retries a request until it succeeds. The request must be safe to repeat. */
-    private static <T> T answer(Callable<CompletableFuture<T>> question) throws Exception {
+    private static <T> T callWithRetries(Callable<CompletableFuture<T>> request) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (true) {
             try {
-                return question.call().get(10, TimeUnit.SECONDS);
+                return request.call().get(10, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 if (System.nanoTime() > deadline) {
                     throw e;
@@ -279,11 +284,11 @@ class JetcdTest {
         }
     }
 
-    private static ConditionFactory await(String what) {
-        return Awaitility.await(what).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
+    private static ConditionFactory await(String description) {
+        return Awaitility.await(description).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
     }
 
-    private static String text(ByteSequence bytes) {
+    private static String toUtf8String(ByteSequence bytes) {
         return bytes.toString(StandardCharsets.UTF_8);
     }
 }

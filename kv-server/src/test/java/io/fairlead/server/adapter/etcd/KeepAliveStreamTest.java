@@ -16,38 +16,41 @@ import org.junit.jupiter.api.Test;
 
 class KeepAliveStreamTest {
     private final List<String> sent = new ArrayList<>();
-    private final AtomicLong freePlaces = new AtomicLong(2);
+    private final AtomicLong remainingCapacity = new AtomicLong(2);
 
     @Test
     void too_many_unanswered_renewals_close_only_the_stream_that_sends_them() {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
-        KeepAliveStream flooded =
-                new KeepAliveStream(lease -> answer, ResponseHeader::getDefaultInstance, new Client(), freePlaces);
+        CompletableFuture<Long> response = new CompletableFuture<>();
+        KeepAliveStream overloaded = new KeepAliveStream(
+                lease -> response, ResponseHeader::getDefaultInstance, new Client(), remainingCapacity);
         for (int i = 0; i < 5; i++) {
-            flooded.next(renewal(1));
+            overloaded.next(keepAliveRequest(1));
         }
-        new KeepAliveStream(lease -> answer, ResponseHeader::getDefaultInstance, new Client(), freePlaces)
-                .next(renewal(2));
+        new KeepAliveStream(lease -> response, ResponseHeader::getDefaultInstance, new Client(), remainingCapacity)
+                .next(keepAliveRequest(2));
 
-        answer.complete(10L);
+        response.complete(10L);
 
         assertThat(sent).hasSize(2).endsWith("2 for 10 s");
         assertThat(sent.get(0)).contains("etcd_pending_renewals");
-        assertThat(freePlaces).hasValue(2);
+        assertThat(remainingCapacity).hasValue(2);
     }
 
     @Test
-    void renewals_are_answered_in_their_order_and_the_stream_ends_behind_the_last() {
-        List<CompletableFuture<Long>> answers = List.of(new CompletableFuture<>(), new CompletableFuture<>());
+    void renewal_responses_keep_request_order_and_precede_the_end_of_the_stream() {
+        List<CompletableFuture<Long>> responses = List.of(new CompletableFuture<>(), new CompletableFuture<>());
         KeepAliveStream stream = new KeepAliveStream(
-                lease -> answers.get((int) lease), ResponseHeader::getDefaultInstance, new Client(), freePlaces);
-        stream.next(renewal(0));
-        stream.next(renewal(1));
+                lease -> responses.get((int) lease),
+                ResponseHeader::getDefaultInstance,
+                new Client(),
+                remainingCapacity);
+        stream.next(keepAliveRequest(0));
+        stream.next(keepAliveRequest(1));
         stream.end();
 
-        answers.get(1).complete(20L);
+        responses.get(1).complete(20L);
         assertThat(sent).isEmpty();
-        answers.get(0).complete(10L);
+        responses.get(0).complete(10L);
 
         assertThat(sent).containsExactly("0 for 10 s", "1 for 20 s", "end");
     }
@@ -56,7 +59,7 @@ class KeepAliveStreamTest {
      * Simulates a race in which another thread completes the renewal's stage while the stream attaches its callback.
      */
     @Test
-    void a_renewal_is_answered_though_the_copy_of_its_stage_is_done_later_than_the_stage() {
+    void renewal_response_is_sent_when_its_future_completes_after_the_original_stage() {
         CompletableFuture<Long> copy = new CompletableFuture<>();
         CompletableFuture<Long> stage = new CompletableFuture<>() {
             @Override
@@ -64,8 +67,8 @@ class KeepAliveStreamTest {
                 return copy;
             }
         };
-        new KeepAliveStream(lease -> stage, ResponseHeader::getDefaultInstance, new Client(), freePlaces)
-                .next(renewal(7));
+        new KeepAliveStream(lease -> stage, ResponseHeader::getDefaultInstance, new Client(), remainingCapacity)
+                .next(keepAliveRequest(7));
 
         stage.complete(10L);
         copy.complete(10L);
@@ -73,7 +76,7 @@ class KeepAliveStreamTest {
         assertThat(sent).containsExactly("7 for 10 s");
     }
 
-    private static LeaseKeepAliveRequest renewal(long lease) {
+    private static LeaseKeepAliveRequest keepAliveRequest(long lease) {
         return LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     }
 
@@ -81,8 +84,8 @@ class KeepAliveStreamTest {
         @Override
         public void send(byte[]... parts) {
             try {
-                LeaseKeepAliveResponse answer = LeaseKeepAliveResponse.parseFrom(parts[0]);
-                sent.add(answer.getID() + " for " + answer.getTTL() + " s");
+                LeaseKeepAliveResponse response = LeaseKeepAliveResponse.parseFrom(parts[0]);
+                sent.add(response.getID() + " for " + response.getTTL() + " s");
             } catch (InvalidProtocolBufferException e) {
                 throw new AssertionError(e);
             }

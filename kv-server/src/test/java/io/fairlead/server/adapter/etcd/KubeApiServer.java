@@ -36,7 +36,7 @@ final class KubeApiServer implements AutoCloseable {
     private final Process process;
 
     /** Returns the program that {@code KUBE_APISERVER} names, or the one on the {@code PATH}. */
-    static Optional<Path> program() {
+    static Optional<Path> findExecutable() {
         return Stream.concat(
                         Stream.ofNullable(System.getenv("KUBE_APISERVER")).map(Path::of),
                         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
@@ -51,14 +51,14 @@ final class KubeApiServer implements AutoCloseable {
      */
     KubeApiServer(Path directory, Certificates certificates, String authority, List<String> members) throws Exception {
         certificates.sign("apiserver");
-        Path certificate = certificates.crt("apiserver");
-        Path key = certificates.key("apiserver");
+        Path certificate = certificates.certificateFile("apiserver");
+        Path key = certificates.keyFile("apiserver");
         log = directory.resolve("apiserver.log");
-        http = HttpClient.newBuilder().sslContext(certificates.client()).build();
+        http = HttpClient.newBuilder().sslContext(certificates.clientContext()).build();
         process = new ProcessBuilder(
-                        program().orElseThrow().toString(),
+                        findExecutable().orElseThrow().toString(),
                         "--etcd-servers=" + String.join(",", members),
-                        "--etcd-cafile=" + certificates.crt(authority),
+                        "--etcd-cafile=" + certificates.certificateFile(authority),
                         "--etcd-certfile=" + certificate,
                         "--etcd-keyfile=" + key,
                         "--bind-address=127.0.0.1",

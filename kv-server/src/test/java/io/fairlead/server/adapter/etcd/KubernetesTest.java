@@ -36,10 +36,10 @@ class KubernetesTest {
 
     @Test
     void api_server_loses_no_object_and_no_event_when_the_leader_is_killed(@TempDir Path directory) throws Exception {
-        assumeTrue(KubeApiServer.program().isPresent(), "kube-apiserver is not installed");
+        assumeTrue(KubeApiServer.findExecutable().isPresent(), "kube-apiserver is not installed");
         Certificates certificates = new Certificates(directory, "ca");
         HttpClient probes = HttpClient.newBuilder()
-                .sslContext(certificates.client(certificates.sign("member")))
+                .sslContext(certificates.clientContext(certificates.sign("member")))
                 .build();
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             start(cluster, certificates);
@@ -58,7 +58,7 @@ class KubernetesTest {
                 }
 
                 int leader = await().atMost(TIMEOUT).until(() -> leader(probes, members), found -> found >= 0);
-                List<String> names = createWhileKilling(api, cluster, leader);
+                List<String> names = createObjectsDuringFailover(api, cluster, leader);
 
                 for (int i = 0; i < KINDS.size(); i++) {
                     assertThat(listInPages(api, KINDS.get(i))).isEqualTo(names);
@@ -82,9 +82,9 @@ class KubernetesTest {
         List<String> options = new ArrayList<>(List.of("--watch-progress-notify-interval=5s"));
         for (String prefix : List.of("--", "--peer-")) {
             options.add(prefix + "client-cert-auth=true");
-            options.add(prefix + "trusted-ca-file=" + certificates.crt("ca"));
-            options.add(prefix + "cert-file=" + certificates.crt("member"));
-            options.add(prefix + "key-file=" + certificates.key("member"));
+            options.add(prefix + "trusted-ca-file=" + certificates.certificateFile("ca"));
+            options.add(prefix + "cert-file=" + certificates.certificateFile("member"));
+            options.add(prefix + "key-file=" + certificates.keyFile("member"));
         }
         cluster.useTls();
         cluster.setOptions(options.toArray(String[]::new));
@@ -94,7 +94,7 @@ class KubernetesTest {
     }
 
     /** Creates objects of each kind, and returns their names. Only a write that is not acknowledged is repeated. */
-    private static List<String> createWhileKilling(KubeApiServer api, ProcessCluster cluster, int leader)
+    private static List<String> createObjectsDuringFailover(KubeApiServer api, ProcessCluster cluster, int leader)
             throws Exception {
         List<String> names = new ArrayList<>();
         CompletableFuture<Void> killed = CompletableFuture.completedFuture(null);

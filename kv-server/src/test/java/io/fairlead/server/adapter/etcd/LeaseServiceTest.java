@@ -55,7 +55,7 @@ class LeaseServiceTest {
     }
 
     @Test
-    void a_lease_has_the_id_that_was_asked_for_or_one_of_its_own() {
+    void grant_uses_the_requested_id_or_generates_one() {
         assertThat(grant(77, 60).getID()).isEqualTo(77);
         assertThat(grant(0, 60).getID()).isPositive().isNotEqualTo(77);
         assertThat(grant(-5, 60).getID()).isEqualTo(-5);
@@ -71,7 +71,7 @@ class LeaseServiceTest {
     }
 
     @Test
-    void a_lease_is_neither_too_short_for_a_change_of_leader_nor_for_ever() {
+    void ttl_is_raised_to_the_minimum_and_rejected_above_the_maximum() {
         assertThat(grant(0, 0).getTTL()).isEqualTo(2);
         assertThat(grant(0, -1).getTTL()).isEqualTo(2);
         assertThat(grant(0, 9_000_000_000L).getTTL()).isEqualTo(9_000_000_000L);
@@ -100,7 +100,7 @@ class LeaseServiceTest {
     }
 
     @Test
-    void the_time_of_a_lease_that_is_not_there_is_over() {
+    void time_to_live_of_an_unknown_lease_is_minus_one() {
         LeaseTimeToLiveResponse unknown = timeToLive(4711);
 
         assertThat(unknown.getTTL()).isEqualTo(-1);
@@ -112,7 +112,7 @@ class LeaseServiceTest {
     }
 
     @Test
-    void a_lease_that_nobody_renews_takes_its_keys_along() throws Exception {
+    void unrenewed_lease_expires_and_its_keys_are_deleted() throws Exception {
         // Retry, because the lease can expire before the put on a slow machine.
         long lease = Awaitility.await()
                 .pollInSameThread()
@@ -125,13 +125,13 @@ class LeaseServiceTest {
                         },
                         id -> id != 0);
 
-        member.awaitGone("dying");
+        member.awaitKeyDeleted("dying");
 
         assertThat(timeToLive(lease).getTTL()).isEqualTo(-1);
     }
 
     @Test
-    void renewals_are_answered_in_their_order_and_a_lease_that_is_gone_has_no_time() throws Exception {
+    void keep_alive_responds_in_order_and_returns_zero_for_an_unknown_lease() throws Exception {
         grant(21, 100);
         grant(22, 200);
         try (TestMember.Stream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream =
@@ -152,7 +152,7 @@ class LeaseServiceTest {
     }
 
     @Test
-    void a_put_names_a_lease_that_there_is() {
+    void put_requires_an_existing_lease_and_updates_its_attached_keys() {
         TestMember.assertFails(
                 () -> member.put("k", 4711), Status.Code.NOT_FOUND, "etcdserver: requested lease not found");
         grant(31, 60);

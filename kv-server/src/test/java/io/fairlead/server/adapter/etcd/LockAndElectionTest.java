@@ -75,57 +75,59 @@ class LockAndElectionTest {
                 .leader(LeaderRequest.newBuilder().setName(utf8(name)).build());
     }
 
-    private static void awaitWaiting(String name, int count) {
+    private static void awaitQueueLength(String name, int count) {
         Awaitility.await(count + " in the queue of " + name)
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> member.getPrefix(name + "/").getKvsCount() == count);
     }
 
-    private static <T> T get(ListenableFuture<T> future) throws Exception {
+    private static <T> T awaitResult(ListenableFuture<T> future) throws Exception {
         return future.get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void a_lock_is_held_by_one_and_goes_to_who_has_waited_longest() throws Exception {
+    void lock_is_exclusive_and_granted_in_request_order() throws Exception {
         grant(0x1a);
         grant(0x2b);
         grant(0x3c);
-        assertThat(get(lock("door", 0x1a)).getKey()).isEqualTo(utf8("door/1a"));
-        assertThat(get(lock("door", 0x1a)).getKey()).as("the same lease again").isEqualTo(utf8("door/1a"));
+        assertThat(awaitResult(lock("door", 0x1a)).getKey()).isEqualTo(utf8("door/1a"));
+        assertThat(awaitResult(lock("door", 0x1a)).getKey())
+                .as("the same lease again")
+                .isEqualTo(utf8("door/1a"));
         ListenableFuture<LockResponse> second = lock("door", 0x2b);
-        awaitWaiting("door", 2);
+        awaitQueueLength("door", 2);
         ListenableFuture<LockResponse> third = lock("door", 0x3c);
-        awaitWaiting("door", 3);
+        awaitQueueLength("door", 3);
         assertThat(second.isDone()).isFalse();
 
         member.stub(LockGrpc::newBlockingStub)
                 .unlock(UnlockRequest.newBuilder().setKey(utf8("door/1a")).build());
 
-        assertThat(get(second).getKey()).isEqualTo(utf8("door/2b"));
+        assertThat(awaitResult(second).getKey()).isEqualTo(utf8("door/2b"));
         assertThat(third.isDone()).isFalse();
         revoke(0x2b);
-        assertThat(get(third).getKey()).isEqualTo(utf8("door/3c"));
+        assertThat(awaitResult(third).getKey()).isEqualTo(utf8("door/3c"));
     }
 
     @Test
-    void who_gives_up_leaves_the_queue() throws Exception {
-        get(lock("gate", 0));
+    void cancelled_lock_request_leaves_the_queue() throws Exception {
+        awaitResult(lock("gate", 0));
         ListenableFuture<LockResponse> waiting = lock("gate", 0);
-        awaitWaiting("gate", 2);
+        awaitQueueLength("gate", 2);
 
         waiting.cancel(true);
 
-        awaitWaiting("gate", 1);
+        awaitQueueLength("gate", 1);
     }
 
     @Test
-    void who_waits_longer_than_its_lease_does_not_get_the_lock() throws Exception {
+    void waiter_whose_lease_is_revoked_does_not_get_the_lock() throws Exception {
         grant(0x51);
         grant(0x52);
-        get(lock("bridge", 0x51));
+        awaitResult(lock("bridge", 0x51));
         ListenableFuture<LockResponse> late = lock("bridge", 0x52);
-        awaitWaiting("bridge", 2);
+        awaitQueueLength("bridge", 2);
 
         revoke(0x52);
         revoke(0x51);
@@ -138,12 +140,12 @@ class LockAndElectionTest {
     }
 
     @Test
-    void a_candidate_whose_lease_has_ended_is_not_elected() throws Exception {
+    void candidate_whose_lease_has_ended_is_not_elected() throws Exception {
         grant(0x71);
         grant(0x72);
-        get(campaign("office", 0x71, "first"));
+        awaitResult(campaign("office", 0x71, "first"));
         ListenableFuture<CampaignResponse> late = campaign("office", 0x72, "late");
-        awaitWaiting("office", 2);
+        awaitQueueLength("office", 2);
 
         revoke(0x72);
         revoke(0x71);
@@ -156,14 +158,14 @@ class LockAndElectionTest {
     }
 
     @Test
-    void an_election_has_one_leader_who_can_speak_and_resign() throws Exception {
+    void election_leader_can_proclaim_and_resign() throws Exception {
         grant(0x61);
         grant(0x62);
         assertFails(() -> leader("job"), Status.Code.UNKNOWN, "election: no leader");
-        LeaderKey first = get(campaign("job", 0x61, "one")).getLeader();
+        LeaderKey first = awaitResult(campaign("job", 0x61, "one")).getLeader();
         assertThat(first.getKey()).isEqualTo(utf8("job/61"));
         ListenableFuture<CampaignResponse> next = campaign("job", 0x62, "two");
-        awaitWaiting("job", 2);
+        awaitQueueLength("job", 2);
         try (var observed = member.stream(ElectionGrpc.getObserveMethod())) {
             observed.send(LeaderRequest.newBuilder().setName(utf8("job")).build());
             observed.halfClose();
@@ -179,7 +181,7 @@ class LockAndElectionTest {
 
             member.stub(ElectionGrpc::newBlockingStub)
                     .resign(ResignRequest.newBuilder().setLeader(first).build());
-            assertThat(get(next).getLeader().getLease()).isEqualTo(0x62);
+            assertThat(awaitResult(next).getLeader().getLease()).isEqualTo(0x62);
             assertThat(observed.next().getKv().getValue()).isEqualTo(utf8("two"));
         }
         assertFails(
@@ -190,7 +192,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void a_lease_that_is_not_there_cannot_lock() {
+    void lock_with_an_unknown_lease_is_rejected() {
         assertFails(
                 () -> member.stub(LockGrpc::newBlockingStub)
                         .lock(LockRequest.newBuilder()

@@ -23,8 +23,8 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
-import io.fairlead.server.Calls;
-import io.fairlead.server.OneMember;
+import io.fairlead.server.GrpcTestClient;
+import io.fairlead.server.InProcessMember;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the gRPC Maintenance service: hashes, compaction, defragmentation and alarms. */
 class MaintenanceServiceTest {
-    private static int hash(Calls calls) {
+    private static int hash(GrpcTestClient calls) {
         HashResponse response = calls.call(
                 "etcdserverpb.Maintenance/Hash", HashRequest.getDefaultInstance(), HashResponse.getDefaultInstance());
         assertThat(response.getHeader().getRevision()).isPositive();
@@ -49,7 +49,7 @@ class MaintenanceServiceTest {
     }
 
     /** Waits until the member has published its name, because that write changes the store. */
-    private static void awaitName(Calls calls) {
+    private static void awaitMemberNamePublished(GrpcTestClient calls) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> !calls.call(
@@ -62,10 +62,10 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void the_hash_changes_with_keys_and_leases_and_not_with_a_defragmentation(@TempDir Path data) throws Exception {
-        try (OneMember member = new OneMember(data);
-                Calls calls = new Calls(member.port())) {
-            awaitName(calls);
+    void hash_changes_with_keys_and_leases_and_not_with_a_defragmentation(@TempDir Path data) throws Exception {
+        try (InProcessMember member = new InProcessMember(data);
+                GrpcTestClient calls = new GrpcTestClient(member.port())) {
+            awaitMemberNamePublished(calls);
             int empty = hash(calls);
             PutRequest put =
                     PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
@@ -87,14 +87,14 @@ class MaintenanceServiceTest {
         }
     }
 
-    private static AlarmResponse alarms(Calls calls) {
+    private static AlarmResponse alarms(GrpcTestClient calls) {
         return calls.call(
                 "etcdserverpb.Maintenance/Alarm",
                 AlarmRequest.getDefaultInstance(),
                 AlarmResponse.getDefaultInstance());
     }
 
-    private static long put(Calls calls, int bytes) {
+    private static long put(GrpcTestClient calls, int bytes) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("a"))
                 .setValue(ByteString.copyFrom(new byte[bytes]))
@@ -105,9 +105,9 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void a_physical_compaction_is_answered_when_the_versions_are_gone(@TempDir Path data) throws Exception {
-        try (OneMember member = new OneMember(data);
-                Calls calls = new Calls(member.port())) {
+    void physical_compaction_responds_after_old_versions_are_deleted(@TempDir Path data) throws Exception {
+        try (InProcessMember member = new InProcessMember(data);
+                GrpcTestClient calls = new GrpcTestClient(member.port())) {
             TxnRequest.Builder puts = TxnRequest.newBuilder();
             for (int i = 0; i < 100; i++) {
                 puts.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("k" + i));
@@ -139,9 +139,10 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void a_store_that_is_full_says_so_and_takes_writes_again_when_history_is_gone(@TempDir Path data) throws Exception {
-        try (OneMember member = new OneMember(data, "--quota-backend-bytes=16777216", "--auto-compaction-retention=0");
-                Calls calls = new Calls(member.port())) {
+    void full_store_raises_nospace_and_accepts_writes_after_compaction(@TempDir Path data) throws Exception {
+        try (InProcessMember member =
+                        new InProcessMember(data, "--quota-backend-bytes=16777216", "--auto-compaction-retention=0");
+                GrpcTestClient calls = new GrpcTestClient(member.port())) {
             assertThatThrownBy(() -> IntStream.range(0, 32).forEach(i -> put(calls, 1 << 20)))
                     .hasMessage("RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded");
 
@@ -165,9 +166,10 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void a_put_succeeds_directly_after_compaction_defragmentation_and_disarming(@TempDir Path data) throws Exception {
-        try (OneMember member = new OneMember(data, "--quota-backend-bytes=53248", "--auto-compaction-retention=0");
-                Calls calls = new Calls(member.port())) {
+    void put_succeeds_directly_after_compaction_defragmentation_and_disarming(@TempDir Path data) throws Exception {
+        try (InProcessMember member =
+                        new InProcessMember(data, "--quota-backend-bytes=53248", "--auto-compaction-retention=0");
+                GrpcTestClient calls = new GrpcTestClient(member.port())) {
             assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> put(calls, 4096)))
                     .hasMessageContaining("database space exceeded");
             AlarmResponse raised = alarms(calls);
@@ -195,10 +197,10 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void whoever_wants_to_join_is_told_who_is_there(@TempDir Path data) throws Exception {
-        try (OneMember member = new OneMember(data, "--name=n1");
-                Calls calls = new Calls(member.port())) {
-            awaitName(calls);
+    void members_endpoint_on_the_peer_port_lists_the_members(@TempDir Path data) throws Exception {
+        try (InProcessMember member = new InProcessMember(data, "--name=n1");
+                GrpcTestClient calls = new GrpcTestClient(member.port())) {
+            awaitMemberNamePublished(calls);
             HttpRequest request = HttpRequest.newBuilder(URI.create(member.peerUrl() + "/members"))
                     .build();
 

@@ -13,8 +13,8 @@ import io.fairlead.kv.proto.RangeRequest.SortOrder;
 import io.fairlead.kv.proto.RangeRequest.SortTarget;
 import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RangeStreamResponse;
-import io.fairlead.server.Calls;
-import io.fairlead.server.OneMember;
+import io.fairlead.server.GrpcTestClient;
+import io.fairlead.server.InProcessMember;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -32,13 +32,13 @@ class RangeStreamTest {
 
     private static final int VALUE_BYTES = 60_000;
 
-    private static OneMember member;
-    private static Calls calls;
+    private static InProcessMember member;
+    private static GrpcTestClient calls;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        member = new OneMember(directory);
-        calls = new Calls(member.port());
+        member = new InProcessMember(directory);
+        calls = new GrpcTestClient(member.port());
         for (int key = 0; key < KEYS; key++) {
             put(key, VALUE_BYTES);
         }
@@ -60,7 +60,7 @@ class RangeStreamTest {
                 .getRevision();
     }
 
-    private static RangeRequest.Builder all() {
+    private static RangeRequest.Builder allKeysRequest() {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("key"))
                 .setRangeEnd(ByteString.copyFromUtf8("kez"));
@@ -74,66 +74,75 @@ class RangeStreamTest {
         return calls.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance());
     }
 
-    private static RangeResponse whole(Iterator<RangeStreamResponse> messages) {
-        RangeResponse.Builder whole = RangeResponse.newBuilder();
+    private static RangeResponse mergeResponses(Iterator<RangeStreamResponse> messages) {
+        RangeResponse.Builder merged = RangeResponse.newBuilder();
         while (messages.hasNext()) {
-            assertThat(whole.hasHeader()).as("only the last one has a header").isFalse();
-            whole.mergeFrom(messages.next().getRangeResponse());
+            assertThat(merged.hasHeader()).as("only the last one has a header").isFalse();
+            merged.mergeFrom(messages.next().getRangeResponse());
         }
-        return whole.build();
+        return merged.build();
     }
 
     @Test
-    void messages_put_together_are_the_answer_to_the_same_range() {
+    void merged_stream_messages_equal_the_range_response() {
         long past = put(1, 10);
         put(1, VALUE_BYTES);
         for (RangeRequest request : new RangeRequest[] {
-            all().build(),
-            all().setLimit(7).build(),
-            all().setLimit(KEYS - 1).build(),
-            all().setLimit(KEYS).build(),
-            all().setKeysOnly(true).setSerializable(true).build(),
-            all().setCountOnly(true).build(),
-            all().setRevision(past).build(),
-            all().setSortTarget(SortTarget.MOD).build(),
-            all().setSortTarget(SortTarget.VERSION).setLimit(KEYS - 1).build(),
-            all().setSortTarget(SortTarget.VALUE)
+            allKeysRequest().build(),
+            allKeysRequest().setLimit(7).build(),
+            allKeysRequest().setLimit(KEYS - 1).build(),
+            allKeysRequest().setLimit(KEYS).build(),
+            allKeysRequest().setKeysOnly(true).setSerializable(true).build(),
+            allKeysRequest().setCountOnly(true).build(),
+            allKeysRequest().setRevision(past).build(),
+            allKeysRequest().setSortTarget(SortTarget.MOD).build(),
+            allKeysRequest()
+                    .setSortTarget(SortTarget.VERSION)
+                    .setLimit(KEYS - 1)
+                    .build(),
+            allKeysRequest()
+                    .setSortTarget(SortTarget.VALUE)
                     .setKeysOnly(true)
                     .setRevision(past)
                     .build(),
-            all().setSortTarget(SortTarget.CREATE)
+            allKeysRequest()
+                    .setSortTarget(SortTarget.CREATE)
                     .setKey(ByteString.copyFromUtf8("key9"))
                     .build(),
-            all().clearRangeEnd().setKey(ByteString.copyFromUtf8("key1003")).build(),
-            all().setKey(ByteString.copyFromUtf8("kex"))
+            allKeysRequest()
+                    .clearRangeEnd()
+                    .setKey(ByteString.copyFromUtf8("key1003"))
+                    .build(),
+            allKeysRequest()
+                    .setKey(ByteString.copyFromUtf8("kex"))
                     .setRangeEnd(ByteString.copyFromUtf8("key"))
                     .build()
         }) {
-            assertThat(whole(stream(request))).as("%s", request).isEqualTo(range(request));
+            assertThat(mergeResponses(stream(request))).as("%s", request).isEqualTo(range(request));
         }
     }
 
     @Test
-    void what_is_written_meanwhile_is_not_in_it_and_no_message_is_long() {
-        RangeResponse before = range(all().build());
-        Iterator<RangeStreamResponse> messages = stream(all().build());
+    void range_stream_ignores_concurrent_writes_and_limits_message_size() {
+        RangeResponse before = range(allKeysRequest().build());
+        Iterator<RangeStreamResponse> messages = stream(allKeysRequest().build());
         RangeStreamResponse first = messages.next();
 
         put(KEYS - 1, VALUE_BYTES + 1);
         put(KEYS - 2, VALUE_BYTES + 1);
 
-        RangeResponse.Builder whole = first.getRangeResponse().toBuilder();
+        RangeResponse.Builder merged = first.getRangeResponse().toBuilder();
         while (messages.hasNext()) {
             RangeStreamResponse next = messages.next();
             assertThat(next.getSerializedSize()).isLessThan(400_000);
-            whole.mergeFrom(next.getRangeResponse());
+            merged.mergeFrom(next.getRangeResponse());
         }
-        assertThat(whole.build()).isEqualTo(before);
+        assertThat(merged.build()).isEqualTo(before);
     }
 
     @Test
-    void a_compaction_ends_what_it_overtakes() {
-        Iterator<RangeStreamResponse> messages = stream(all().build());
+    void range_stream_fails_when_its_revision_is_compacted() {
+        Iterator<RangeStreamResponse> messages = stream(allKeysRequest().build());
         messages.next();
         calls.call(
                 "etcdserverpb.KV/Compact",
@@ -144,19 +153,20 @@ class RangeStreamTest {
     }
 
     @Test
-    void what_cannot_be_streamed_is_refused() {
+    void range_stream_rejects_sorting_revision_filters_and_an_empty_key() {
         assertFails(
-                stream(all().setSortOrder(SortOrder.DESCEND).build()),
+                stream(allKeysRequest().setSortOrder(SortOrder.DESCEND).build()),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
         assertFails(
-                stream(all().setSortTarget(SortTarget.MOD)
+                stream(allKeysRequest()
+                        .setSortTarget(SortTarget.MOD)
                         .setSortOrder(SortOrder.ASCEND)
                         .build()),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
         assertFails(
-                stream(all().setMinModRevision(1).build()),
+                stream(allKeysRequest().setMinModRevision(1).build()),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support revision filters");
         assertFails(
@@ -166,9 +176,10 @@ class RangeStreamTest {
     }
 
     private static void assertFails(Iterator<RangeStreamResponse> messages, Status.Code code, String description) {
-        assertThatThrownBy(() -> whole(messages)).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
-            assertThat(failure.getStatus().getCode()).isEqualTo(code);
-            assertThat(failure.getStatus().getDescription()).isEqualTo(description);
-        });
+        assertThatThrownBy(() -> mergeResponses(messages))
+                .isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
+                    assertThat(failure.getStatus().getCode()).isEqualTo(code);
+                    assertThat(failure.getStatus().getDescription()).isEqualTo(description);
+                });
     }
 }

@@ -11,8 +11,8 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.kv.proto.SnapshotRequest;
 import io.fairlead.kv.proto.SnapshotResponse;
-import io.fairlead.server.Calls;
-import io.fairlead.server.OneMember;
+import io.fairlead.server.GrpcTestClient;
+import io.fairlead.server.InProcessMember;
 import io.grpc.Context;
 import io.grpc.Status;
 import java.io.ByteArrayOutputStream;
@@ -38,16 +38,16 @@ class SnapshotTest {
     private static final int VALUE_BYTES = 60_000;
     private static final int BLOB_BYTES = 32 << 10;
 
-    private static OneMember member;
-    private static Calls calls;
+    private static InProcessMember member;
+    private static GrpcTestClient calls;
 
     @TempDir
     Path directory;
 
     @BeforeAll
     static void start(@TempDir Path data) throws IOException {
-        member = new OneMember(data);
-        calls = new Calls(member.port());
+        member = new InProcessMember(data);
+        calls = new GrpcTestClient(member.port());
         for (int key = 0; key < KEYS; key++) {
             put(key, VALUE_BYTES);
         }
@@ -75,7 +75,7 @@ class SnapshotTest {
     }
 
     /** Validates the chunks and the digest of a snapshot stream, and returns the assembled file. */
-    private static byte[] whole(Iterator<SnapshotResponse> messages) throws Exception {
+    private static byte[] assembleSnapshot(Iterator<SnapshotResponse> messages) throws Exception {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         long left = -1;
         while (left != 0) {
@@ -97,7 +97,7 @@ class SnapshotTest {
     }
 
     /** Returns the keys of a snapshot file, each with the length of its value. */
-    private List<String> keys(byte[] file) throws IOException {
+    private List<String> readKeys(byte[] file) throws IOException {
         Path path = directory.resolve("snapshot.db");
         Files.write(path, file);
         List<String> keys = new ArrayList<>();
@@ -113,15 +113,15 @@ class SnapshotTest {
     }
 
     @Test
-    void a_snapshot_comes_in_pieces_with_its_digest() throws Exception {
-        byte[] file = whole(snapshot());
+    void snapshot_is_streamed_in_chunks_followed_by_its_digest() throws Exception {
+        byte[] file = assembleSnapshot(snapshot());
 
         assertThat(file.length % 512).isZero();
-        assertThat(keys(file)).contains("key1=" + VALUE_BYTES).hasSizeGreaterThanOrEqualTo(KEYS);
+        assertThat(readKeys(file)).contains("key1=" + VALUE_BYTES).hasSizeGreaterThanOrEqualTo(KEYS);
     }
 
     @Test
-    void it_comes_as_json_too() throws Exception {
+    void snapshot_is_available_through_the_json_gateway() throws Exception {
         List<SnapshotResponse> messages = new ArrayList<>();
         for (String line :
                 member.post("/v3/maintenance/snapshot", "{}").body().lines().toList()) {
@@ -130,11 +130,11 @@ class SnapshotTest {
             messages.add(message.build());
         }
 
-        assertThat(keys(whole(messages.iterator()))).hasSizeGreaterThanOrEqualTo(KEYS);
+        assertThat(readKeys(assembleSnapshot(messages.iterator()))).hasSizeGreaterThanOrEqualTo(KEYS);
     }
 
     @Test
-    void what_is_written_while_a_client_takes_its_time_is_not_in_it() throws Exception {
+    void snapshot_excludes_writes_made_during_the_download() throws Exception {
         Iterator<SnapshotResponse> messages = snapshot();
         SnapshotResponse first = messages.next();
         for (int key = 0; key < KEYS; key++) {
@@ -144,15 +144,15 @@ class SnapshotTest {
         List<SnapshotResponse> all = new ArrayList<>(List.of(first));
         messages.forEachRemaining(all::add);
 
-        assertThat(keys(whole(all.iterator()))).doesNotContain("key1=7");
-        assertThat(keys(whole(snapshot()))).contains("key1=7");
+        assertThat(readKeys(assembleSnapshot(all.iterator()))).doesNotContain("key1=7");
+        assertThat(readKeys(assembleSnapshot(snapshot()))).contains("key1=7");
         for (int key = 0; key < KEYS; key++) {
             put(key, VALUE_BYTES);
         }
     }
 
     @Test
-    void one_too_many_at_once_is_refused_until_another_is_given_up() {
+    void download_above_the_concurrency_limit_is_rejected_until_another_is_cancelled() {
         List<Context.CancellableContext> clients = new ArrayList<>();
         try {
             for (int i = 0; i < 4; i++) {
@@ -167,7 +167,7 @@ class SnapshotTest {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
-                    .until(() -> whole(snapshot()).length > 0);
+                    .until(() -> assembleSnapshot(snapshot()).length > 0);
         } finally {
             clients.forEach(client -> client.cancel(null));
         }

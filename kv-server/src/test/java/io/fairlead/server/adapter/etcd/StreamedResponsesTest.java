@@ -12,8 +12,8 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
-import io.fairlead.server.Calls;
-import io.fairlead.server.OneMember;
+import io.fairlead.server.GrpcTestClient;
+import io.fairlead.server.InProcessMember;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,14 +36,14 @@ class StreamedResponsesTest {
     private static final int KEYS = 30;
     private static final int VALUE_BYTES = 1_000_000;
 
-    private static OneMember member;
-    private static Calls calls;
+    private static InProcessMember member;
+    private static GrpcTestClient calls;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        member = new OneMember(directory);
-        calls = new Calls(member.port());
-        fill("kept/");
+        member = new InProcessMember(directory);
+        calls = new GrpcTestClient(member.port());
+        putLargeValues("kept/");
     }
 
     @AfterAll
@@ -52,7 +52,7 @@ class StreamedResponsesTest {
         member.close();
     }
 
-    private static void fill(String prefix) {
+    private static void putLargeValues(String prefix) {
         Random random = new Random(1);
         for (int i = 0; i < KEYS; i++) {
             byte[] value = new byte[VALUE_BYTES];
@@ -69,7 +69,7 @@ class StreamedResponsesTest {
         calls.call("etcdserverpb.KV/Put", request, PutResponse.getDefaultInstance());
     }
 
-    private static RangeRequest.Builder below(String prefix) {
+    private static RangeRequest.Builder prefixRequest(String prefix) {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(prefix))
                 .setRangeEnd(ByteString.copyFromUtf8(prefix + "~"));
@@ -79,7 +79,7 @@ class StreamedResponsesTest {
         return calls.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance());
     }
 
-    private static void assertIsAll(List<KeyValue> found) {
+    private static void assertAllValuesPresent(List<KeyValue> found) {
         Random random = new Random(1);
         assertThat(found).hasSize(KEYS);
         for (var keyValue : found) {
@@ -92,29 +92,29 @@ class StreamedResponsesTest {
     }
 
     @Test
-    void a_range_of_any_length_is_answered() {
-        RangeResponse all = range(below("kept/").build());
+    void large_range_is_returned_completely() {
+        RangeResponse all = range(prefixRequest("kept/").build());
 
-        assertIsAll(all.getKvsList());
+        assertAllValuesPresent(all.getKvsList());
         assertThat(all.getCount()).isEqualTo(KEYS);
         assertThat(all.getHeader().getRevision()).isPositive();
     }
 
     @Test
-    void a_sorted_range_of_any_length_is_answered() {
-        RangeResponse newestFirst = range(below("kept/")
+    void large_sorted_range_is_returned_completely() {
+        RangeResponse newestFirst = range(prefixRequest("kept/")
                 .setSortTarget(RangeRequest.SortTarget.MOD)
                 .setSortOrder(RangeRequest.SortOrder.DESCEND)
                 .build());
 
         List<KeyValue> found = new ArrayList<>(newestFirst.getKvsList());
         Collections.reverse(found);
-        assertIsAll(found);
+        assertAllValuesPresent(found);
     }
 
     @Test
-    void what_a_deletion_took_away_is_answered_whatever_its_length() {
-        fill("deleted/");
+    void large_deletion_returns_all_previous_values() {
+        putLargeValues("deleted/");
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("deleted/"))
                 .setRangeEnd(ByteString.copyFromUtf8("deleted0"))
@@ -124,13 +124,13 @@ class StreamedResponsesTest {
         DeleteRangeResponse deleted =
                 calls.call("etcdserverpb.KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance());
 
-        assertIsAll(deleted.getPrevKvsList());
+        assertAllValuesPresent(deleted.getPrevKvsList());
         assertThat(deleted.getDeleted()).isEqualTo(KEYS);
-        assertThat(range(below("deleted/").build()).getCount()).isZero();
+        assertThat(range(prefixRequest("deleted/").build()).getCount()).isZero();
     }
 
     @Test
-    void a_range_of_any_length_is_answered_as_json() throws Exception {
+    void large_range_is_returned_completely_as_json() throws Exception {
         Base64.Encoder base64 = Base64.getEncoder();
         String body = "{\"key\":\"" + base64.encodeToString("kept/".getBytes(StandardCharsets.UTF_8))
                 + "\",\"range_end\":\"" + base64.encodeToString("kept0".getBytes(StandardCharsets.UTF_8)) + "\"}";
@@ -138,12 +138,12 @@ class StreamedResponsesTest {
         RangeResponse.Builder all = RangeResponse.newBuilder();
         JsonFormat.parser().merge(member.post("/v3/kv/range", body).body(), all);
 
-        assertIsAll(all.getKvsList());
+        assertAllValuesPresent(all.getKvsList());
         assertThat(all.getCount()).isEqualTo(KEYS);
     }
 
     @Test
-    void what_is_refused_is_counted() throws Exception {
+    void oversized_request_is_counted_in_metrics() throws Exception {
         assertThatThrownBy(() -> put("too large", new byte[1_600_000])).hasMessageContaining("request is too large");
 
         assertThat(member.get("/metrics").body()).contains("fairlead_refused_requests_total{reason=\"too_large\"} 1.0");
@@ -152,7 +152,7 @@ class StreamedResponsesTest {
     /** A slow machine exceeds the server's deadlines for these 200 MB. RequestAdmissionTest uses virtual time. */
     @Test
     @Tag("extended")
-    void many_long_requests_at_once_are_all_served() {
+    void many_concurrent_large_requests_all_succeed() {
         ExecutorService clients = Executors.newCachedThreadPool();
         try {
             List<CompletableFuture<Void>> puts = new ArrayList<>();
@@ -165,6 +165,7 @@ class StreamedResponsesTest {
             clients.shutdown();
         }
 
-        assertThat(range(below("many/").setCountOnly(true).build()).getCount()).isEqualTo(200);
+        assertThat(range(prefixRequest("many/").setCountOnly(true).build()).getCount())
+                .isEqualTo(200);
     }
 }

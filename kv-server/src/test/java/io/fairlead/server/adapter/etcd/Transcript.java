@@ -26,7 +26,7 @@ record Transcript(List<Step> steps) {
 
     /** A command and its output. Output that lists several members is sorted, because their order varies. */
     record Step(String command, List<String> output) {
-        boolean isAboutAllMembers() {
+        boolean listsAllMembers() {
             return command.contains("--cluster") || command.contains("member list");
         }
     }
@@ -44,7 +44,7 @@ record Transcript(List<Step> steps) {
     }
 
     /** Runs all commands with {@code etcdctl} pointed at {@code endpoints}. */
-    Transcript repeat(String endpoints, Path scratch) throws IOException, InterruptedException {
+    Transcript replay(String endpoints, Path scratch) throws IOException, InterruptedException {
         List<Step> repeated = new ArrayList<>();
         for (Step step : steps) {
             repeated.add(run(step, endpoints, scratch));
@@ -72,22 +72,22 @@ record Transcript(List<Step> steps) {
         List<String> lines = new ArrayList<>();
         for (String line : Files.readAllLines(output, StandardCharsets.UTF_8)) {
             // Some shells print "Terminated" when a signal kills their command.
-            boolean isOfTheShell = line.equals("Terminated");
-            if (!isOfTheShell && !line.startsWith("{\"level\":\"warn\"")) {
-                lines.add(withoutIdentity(line));
+            boolean isShellMessage = line.equals("Terminated");
+            if (!isShellMessage && !line.startsWith("{\"level\":\"warn\"")) {
+                lines.add(maskVariableValues(line));
             }
         }
-        Step answered = new Step(step.command, lines);
-        if (answered.isAboutAllMembers()) {
+        Step result = new Step(step.command, lines);
+        if (result.listsAllMembers()) {
             lines.sort(null);
         }
         if (process.exitValue() != 0) {
             lines.add("[exit code " + process.exitValue() + "]");
         }
-        return answered;
+        return result;
     }
 
-    private static String withoutIdentity(String line) {
+    private static String maskVariableValues(String line) {
         String result = IDS_IN_JSON.matcher(line).replaceAll("\"$1\":ID");
         result = IDS_IN_FIELDS.matcher(result).replaceAll("\"$1\" : ID");
         result = ADDRESS.matcher(result).replaceAll("ADDRESS");

@@ -38,12 +38,12 @@ class WatchServiceTest {
         member.close();
     }
 
-    private static TestMember.Stream<WatchRequest, WatchResponse> open() {
+    private static TestMember.Stream<WatchRequest, WatchResponse> openWatchStream() {
         return member.stream(
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
-    private static WatchRequest create(WatchCreateRequest.Builder watch) {
+    private static WatchRequest createWatchRequest(WatchCreateRequest.Builder watch) {
         return WatchRequest.newBuilder().setCreateRequest(watch).build();
     }
 
@@ -56,10 +56,10 @@ class WatchServiceTest {
     }
 
     @Test
-    void a_watcher_is_told_of_what_happens_behind_the_revision_that_it_was_made_at() throws Exception {
+    void watcher_receives_events_after_its_creation_revision() throws Exception {
         long before = member.put("w1/a", 0).getHeader().getRevision();
-        try (var stream = open()) {
-            stream.send(create(prefix("w1/").setPrevKv(true)));
+        try (var stream = openWatchStream()) {
+            stream.send(createWatchRequest(prefix("w1/").setPrevKv(true)));
             WatchResponse created = stream.next();
             assertThat(created.getCreated()).isTrue();
             assertThat(created.getWatchId()).isZero();
@@ -82,12 +82,12 @@ class WatchServiceTest {
     }
 
     @Test
-    void a_watcher_goes_on_from_any_revision_that_is_still_there() throws Exception {
+    void watcher_can_start_at_a_past_revision() throws Exception {
         long first = member.put("w2/a", 0).getHeader().getRevision();
         member.put("w2/b", 0);
         member.put("w2/a", 0);
-        try (var stream = open()) {
-            stream.send(create(prefix("w2/").setStartRevision(first + 1)));
+        try (var stream = openWatchStream()) {
+            stream.send(createWatchRequest(prefix("w2/").setStartRevision(first + 1)));
             assertThat(stream.next().getCreated()).isTrue();
             member.put("w2/c", 0);
 
@@ -102,13 +102,13 @@ class WatchServiceTest {
     }
 
     @Test
-    void a_watcher_of_compacted_revisions_is_told_so() throws Exception {
-        long gone = member.put("w3", 0).getHeader().getRevision();
+    void watcher_of_a_compacted_revision_is_cancelled_with_the_compact_revision() throws Exception {
+        long oldRevision = member.put("w3", 0).getHeader().getRevision();
         long compacted = member.put("w3", 0).getHeader().getRevision();
         member.kv()
                 .compact(CompactionRequest.newBuilder().setRevision(compacted).build());
-        try (var stream = open()) {
-            stream.send(create(key("w3").setStartRevision(gone)));
+        try (var stream = openWatchStream()) {
+            stream.send(createWatchRequest(key("w3").setStartRevision(oldRevision)));
 
             assertThat(stream.next().getCreated()).isTrue();
             WatchResponse cancelled = stream.next();
@@ -120,32 +120,32 @@ class WatchServiceTest {
     }
 
     @Test
-    void what_is_asked_wrongly_is_created_and_cancelled_at_once() throws Exception {
-        try (var stream = open()) {
-            stream.send(create(key("w4").setWatchId(5)));
-            stream.send(create(key("w4").setWatchId(5)));
-            stream.send(create(key("b").setRangeEnd(utf8("a"))));
-            stream.send(create(key("w4").setStartRevision(-1)));
+    void invalid_watch_is_reported_as_created_and_cancelled() throws Exception {
+        try (var stream = openWatchStream()) {
+            stream.send(createWatchRequest(key("w4").setWatchId(5)));
+            stream.send(createWatchRequest(key("w4").setWatchId(5)));
+            stream.send(createWatchRequest(key("b").setRangeEnd(utf8("a"))));
+            stream.send(createWatchRequest(key("w4").setStartRevision(-1)));
 
             assertThat(stream.next().getWatchId()).isEqualTo(5);
             for (String reason : List.of(
                     "mvcc: duplicate watch ID provided on the WatchStream",
                     "mvcc: watcher range is empty",
                     "etcdserver: mvcc: required revision has been compacted")) {
-                WatchResponse refused = stream.next();
-                assertThat(refused.getWatchId()).isEqualTo(-1);
-                assertThat(refused.getCreated()).isTrue();
-                assertThat(refused.getCanceled()).isTrue();
-                assertThat(refused.getCancelReason()).isEqualTo(reason);
+                WatchResponse rejected = stream.next();
+                assertThat(rejected.getWatchId()).isEqualTo(-1);
+                assertThat(rejected.getCreated()).isTrue();
+                assertThat(rejected.getCanceled()).isTrue();
+                assertThat(rejected.getCancelReason()).isEqualTo(reason);
             }
         }
     }
 
     @Test
-    void a_cancelled_watcher_is_told_nothing_more() throws Exception {
-        try (var stream = open()) {
-            stream.send(create(key("w5")));
-            stream.send(create(key("w5")));
+    void cancelled_watcher_receives_no_events() throws Exception {
+        try (var stream = openWatchStream()) {
+            stream.send(createWatchRequest(key("w5")));
+            stream.send(createWatchRequest(key("w5")));
             assertThat(stream.next().getWatchId()).isZero();
             assertThat(stream.next().getWatchId()).isEqualTo(1);
 
@@ -162,10 +162,10 @@ class WatchServiceTest {
     }
 
     @Test
-    void a_client_that_vanishes_leaves_no_watcher_behind() throws Exception {
-        try (var stream = open()) {
+    void watchers_are_removed_when_the_client_closes_its_stream() throws Exception {
+        try (var stream = openWatchStream()) {
             for (int i = 0; i < 100; i++) {
-                stream.send(create(key("w8")));
+                stream.send(createWatchRequest(key("w8")));
                 stream.next();
             }
             assertThat(member.metric("fairlead_watchers")).isGreaterThanOrEqualTo(100);
@@ -178,20 +178,20 @@ class WatchServiceTest {
     }
 
     @Test
-    void progress_is_told_when_asked_for_and_now_and_then() throws Exception {
+    void progress_is_sent_on_request_and_periodically() throws Exception {
         long revision = member.put("w6/elsewhere", 0).getHeader().getRevision();
-        try (var stream = open()) {
-            stream.send(create(key("w6")));
+        try (var stream = openWatchStream()) {
+            stream.send(createWatchRequest(key("w6")));
             stream.next();
             stream.send(WatchRequest.newBuilder()
                     .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                     .build());
-            WatchResponse asked = stream.next();
-            assertThat(asked.getWatchId()).isEqualTo(-1);
-            assertThat(asked.getHeader().getRevision()).isGreaterThanOrEqualTo(revision);
-            assertThat(asked.getEventsList()).isEmpty();
+            WatchResponse requested = stream.next();
+            assertThat(requested.getWatchId()).isEqualTo(-1);
+            assertThat(requested.getHeader().getRevision()).isGreaterThanOrEqualTo(revision);
+            assertThat(requested.getEventsList()).isEmpty();
 
-            stream.send(create(key("w6").setProgressNotify(true)));
+            stream.send(createWatchRequest(key("w6").setProgressNotify(true)));
             assertThat(stream.next().getCreated()).isTrue();
             WatchResponse later = stream.next();
             assertThat(later.getWatchId()).isEqualTo(1);
@@ -201,10 +201,10 @@ class WatchServiceTest {
     }
 
     @Test
-    void one_revision_comes_in_parts_to_who_allows_it() throws Exception {
+    void large_revision_is_fragmented_if_the_watcher_allows_it() throws Exception {
         String large = "x".repeat(MAX_REQUEST_BYTES - 200);
         int count = 20;
-        try (var stream = open()) {
+        try (var stream = openWatchStream()) {
             for (int i = 0; i < count; i++) {
                 member.kv()
                         .put(PutRequest.newBuilder()
@@ -212,7 +212,7 @@ class WatchServiceTest {
                                 .setValue(utf8(large))
                                 .build());
             }
-            stream.send(create(prefix("w7/").setPrevKv(true).setFragment(true)));
+            stream.send(createWatchRequest(prefix("w7/").setPrevKv(true).setFragment(true)));
             stream.next();
 
             member.kv()
@@ -223,12 +223,12 @@ class WatchServiceTest {
 
             int events = 0;
             int parts = 0;
-            boolean isCut = true;
-            while (isCut) {
+            boolean isFragment = true;
+            while (isFragment) {
                 WatchResponse part = stream.next();
                 events += part.getEventsCount();
                 parts++;
-                isCut = part.getFragment();
+                isFragment = part.getFragment();
             }
             assertThat(events).isEqualTo(count);
             assertThat(parts).isGreaterThan(1);

@@ -12,7 +12,7 @@ import io.fairlead.server.ClientProgram;
 import io.fairlead.server.EtcdProcess;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.limits.MemoryBudget;
@@ -51,11 +51,12 @@ class Etcd2AdapterTest {
 
     @Test
     @Tag("extended")
-    void random_calls_and_their_events_are_answered_as_by_etcd(EmbeddedKv kv, @TempDir Path directory)
+    void random_requests_produce_the_same_responses_and_events_as_etcd(EmbeddedKv kv, @TempDir Path directory)
             throws Exception {
         assumeTrue(
                 EtcdProcess.isInstalled()
-                        && ClientProgram.works(Map.of(), List.of("sh", "-c", "etcd --help 2>&1 | grep -q enable-v2")),
+                        && ClientProgram.runsSuccessfully(
+                                Map.of(), List.of("sh", "-c", "etcd --help 2>&1 | grep -q enable-v2")),
                 "no etcd with the v2 API is installed");
         int port = FreePort.next();
         String url = "http://127.0.0.1:" + port;
@@ -84,39 +85,39 @@ class Etcd2AdapterTest {
                                 .mapToObj(name -> "/n" + name)
                                 .collect(Collectors.joining());
                 String[] call = CALLS.get(random.nextInt(CALLS.size())).split(" ", 2);
-                softly.assertThat(told(ours, call[0], path + call[1]))
+                softly.assertThat(sendAndCollectResults(ours, call[0], path + call[1]))
                         .as("step %d: %s %s%s", step, call[0], path, call[1])
-                        .isEqualTo(told(theirs, call[0], path + call[1]));
+                        .isEqualTo(sendAndCollectResults(theirs, call[0], path + call[1]));
             }
             softly.assertAll();
         }
     }
 
-    private static List<Object> told(HttpTester server, String method, String path) {
-        Answer answer = server.send(method, path);
-        if (method.equals("GET") || answer.status() >= 300 || path.contains("refresh")) {
-            return List.of(answer.status(), timeless(answer.json()));
+    private static List<Object> sendAndCollectResults(HttpTester server, String method, String path) {
+        HttpResult response = server.send(method, path);
+        if (method.equals("GET") || response.status() >= 300 || path.contains("refresh")) {
+            return List.of(response.status(), removeVariableFields(response.json()));
         }
-        Answer event = server.send(
+        HttpResult event = server.send(
                 "GET",
                 "/v2/keys/random?wait=true&recursive=true&waitIndex="
-                        + answer.json().at("/node/modifiedIndex"));
-        return List.of(answer.status(), timeless(answer.json()), timeless(event.json()));
+                        + response.json().at("/node/modifiedIndex"));
+        return List.of(response.status(), removeVariableFields(response.json()), removeVariableFields(event.json()));
     }
 
-    private static JsonNode timeless(JsonNode json) {
+    private static JsonNode removeVariableFields(JsonNode json) {
         if (json instanceof ObjectNode object) {
             object.remove(List.of("modifiedIndex", "createdIndex", "index", "cause", "expiration"));
             if (object.has("ttl")) {
                 object.put("ttl", true);
             }
         }
-        json.forEach(Etcd2AdapterTest::timeless);
+        json.forEach(Etcd2AdapterTest::removeVariableFields);
         return json;
     }
 
     @Test
-    void who_waits_hears_of_an_expiry_and_not_of_a_refresh(EmbeddedKv kv) {
+    void watch_reports_expiry_but_not_ttl_refresh(EmbeddedKv kv) {
         HttpTester http = AdapterSupport.http(kv.members().get(0));
         long index = http.send("PUT", "/v2/keys/kites/a", "value=here&ttl=600")
                 .json()
@@ -132,7 +133,7 @@ class Etcd2AdapterTest {
     }
 
     @Test
-    void a_directory_takes_its_files_along_when_its_time_is_over(EmbeddedKv kv) {
+    void expired_directory_is_deleted_with_its_children(EmbeddedKv kv) {
         HttpTester http = AdapterSupport.http(kv.members().get(0));
         http.send("PUT", "/v2/keys/brief/deep/file", "value=1");
         assertThat(http.send("PUT", "/v2/keys/brief", "dir=true&prevExist=true&ttl=1")
@@ -143,7 +144,7 @@ class Etcd2AdapterTest {
     }
 
     @Test
-    void a_listing_reads_only_what_it_shows_and_is_refused_without_memory(EmbeddedKv kv) {
+    void low_memory_rejects_a_recursive_listing_but_not_a_shallow_one(EmbeddedKv kv) {
         HttpTester http = AdapterSupport.http(kv.members().get(0));
         List.of("a/1", "a/2", "a/3", "a/4", "_hidden/1")
                 .forEach(key -> http.send("PUT", "/v2/keys/wide/" + key, "value=" + "x".repeat(100_000)));
@@ -164,7 +165,7 @@ class Etcd2AdapterTest {
     }
 
     @Test
-    void a_malformed_action_record_does_not_hide_an_event(EmbeddedKv kv) {
+    void malformed_action_record_does_not_hide_an_event(EmbeddedKv kv) {
         HttpTester http = AdapterSupport.http(kv.members().get(0));
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addSuccess(StoreOps.put("/odd", ByteString.copyFromUtf8("1"), 0))
@@ -182,7 +183,7 @@ class Etcd2AdapterTest {
     }
 
     @Test
-    void a_queue_keeps_its_order_and_its_keys_are_the_stores(EmbeddedKv kv) {
+    void in_order_keys_stay_sorted_and_are_visible_in_the_v3_api(EmbeddedKv kv) {
         HttpTester http = AdapterSupport.http(kv.members().get(0));
         List.of("c", "a", "b").forEach(job -> http.send("POST", "/v2/keys/queue", "value=" + job));
         assertThat(http.send("GET", "/v2/keys/queue?sorted=true").json().findValuesAsText("value"))

@@ -46,7 +46,7 @@ class KeysRequestTest {
     }
 
     @Test
-    void random_paths_are_normalized_once_and_for_all() {
+    void path_normalization_is_idempotent() {
         Random random = new Random(1);
         for (int i = 0; i < 1000; i++) {
             String path = parse(randomText(random, "/", "/", ".", "..", "a", "_", "\0", "é"), "")
@@ -73,7 +73,7 @@ class KeysRequestTest {
     }
 
     @Test
-    void a_key_above_a_limit_is_rejected() {
+    void key_above_a_limit_is_rejected() {
         assertThat(KeysRequest.mayHaveWritten(parse("a/".repeat(100), "").path() + "/00000000000000000001/"))
                 .isTrue();
         assertThatThrownBy(() -> parse("a/".repeat(101), "")).hasMessageContaining("etcd2_key_segments");

@@ -46,7 +46,7 @@ class EurekaClientsTest {
     private static final Path CLIENTS = Path.of("target/clients").toAbsolutePath();
     private static final Path NODE_SERVICE =
             Path.of("src/test/resources/clients/eureka.js").toAbsolutePath();
-    private static final String BEGINNING = " is missing; .ci/run installs it in " + CLIENTS;
+    private static final String MISSING_CLIENT_HINT = " is missing; .ci/run installs it in " + CLIENTS;
 
     @TempDir
     private static Path directory;
@@ -55,17 +55,17 @@ class EurekaClientsTest {
     private final List<ClientProgram> programs = new ArrayList<>();
 
     /** A running service instance, with its registered name and the names of the instances it has discovered. */
-    private record Peer(ClientProgram program, String name, Supplier<Set<String>> found) {}
+    private record Peer(ClientProgram program, String name, Supplier<Set<String>> discoveredInstances) {}
 
     /** Starts and names the service instances for one client library. */
-    private interface Kind {
+    private interface PeerFactory {
         Peer start(ProcessCluster cluster, String service, int port) throws IOException;
 
         String name(int port);
     }
 
     @AfterEach
-    void endPrograms() {
+    void stopPrograms() {
         programs.forEach(ClientProgram::close);
     }
 
@@ -91,7 +91,7 @@ class EurekaClientsTest {
                 .collect(Collectors.joining(","));
     }
 
-    private ClientProgram run(Map<String, String> environment, List<String> command) throws IOException {
+    private ClientProgram startProgram(Map<String, String> environment, List<String> command) throws IOException {
         ClientProgram program = new ClientProgram(environment, command);
         programs.add(program);
         return program;
@@ -102,12 +102,13 @@ class EurekaClientsTest {
     void npm_eureka_js_client_finds_its_peers_when_the_leader_dies(boolean hasDeltas) throws Exception {
         String modules = CLIENTS.resolve("node_modules").toString();
         assumeTrue(
-                ClientProgram.works(Map.of("NODE_PATH", modules), List.of("node", "-e", "require('eureka-js-client')")),
-                "npm's eureka-js-client" + BEGINNING);
-        findEachOtherWhenTheLeaderDies("node-" + hasDeltas, new Kind() {
+                ClientProgram.runsSuccessfully(
+                        Map.of("NODE_PATH", modules), List.of("node", "-e", "require('eureka-js-client')")),
+                "npm's eureka-js-client" + MISSING_CLIENT_HINT);
+        assertDiscoverySurvivesFailover("node-" + hasDeltas, new PeerFactory() {
             @Override
             public Peer start(ProcessCluster cluster, String service, int port) throws IOException {
-                ClientProgram program = run(
+                ClientProgram program = startProgram(
                         Map.of(
                                 "NODE_PATH",
                                 modules,
@@ -138,9 +139,9 @@ class EurekaClientsTest {
     @ValueSource(strings = {"eureka-boot3", "eureka-boot4", "consul-boot3", "consul-boot4"})
     void spring_cloud_finds_its_peers_when_the_leader_dies(String version) throws Exception {
         Path program = CLIENTS.resolve("greeter-" + version + ".jar");
-        assumeTrue(Files.exists(program), program.getFileName() + BEGINNING);
+        assumeTrue(Files.exists(program), program.getFileName() + MISSING_CLIENT_HINT);
         boolean isEureka = version.startsWith("eureka");
-        findEachOtherWhenTheLeaderDies("spring-" + version, new Kind() {
+        assertDiscoverySurvivesFailover("spring-" + version, new PeerFactory() {
             @Override
             public Peer start(ProcessCluster cluster, String service, int port) throws IOException {
                 HttpTester http = new HttpTester(port);
@@ -155,8 +156,8 @@ class EurekaClientsTest {
                         program.toString(),
                         "--server.port=" + port,
                         "--spring.application.name=" + service));
-                command.addAll(isEureka ? ofEureka(cluster) : ofConsul(cluster, name(port)));
-                return new Peer(run(Map.of(), command), name(port), () -> found(http));
+                command.addAll(isEureka ? eurekaOptions(cluster) : consulOptions(cluster, name(port)));
+                return new Peer(startProgram(Map.of(), command), name(port), () -> discoveredInstances(http));
             }
 
             @Override
@@ -166,7 +167,7 @@ class EurekaClientsTest {
         });
     }
 
-    private static List<String> ofEureka(ProcessCluster cluster) {
+    private static List<String> eurekaOptions(ProcessCluster cluster) {
         return List.of(
                 "--eureka.client.service-url.defaultZone=" + urls(cluster, "/eureka/"),
                 "--eureka.client.registry-fetch-interval-seconds=1",
@@ -174,7 +175,7 @@ class EurekaClientsTest {
                 "--eureka.instance.lease-expiration-duration-in-seconds=" + TTL_SECONDS);
     }
 
-    private static List<String> ofConsul(ProcessCluster cluster, String name) {
+    private static List<String> consulOptions(ProcessCluster cluster, String name) {
         return List.of(
                 "--eureka.client.enabled=false",
                 "--spring.config.import=",
@@ -189,7 +190,7 @@ class EurekaClientsTest {
     }
 
     /** Returns the instances that a sample application has discovered, or an empty set if it has not started yet. */
-    private static Set<String> found(HttpTester http) {
+    private static Set<String> discoveredInstances(HttpTester http) {
         try {
             Set<String> found = new TreeSet<>();
             for (JsonNode uri : http.send("GET", "/instances").json()) {
@@ -201,31 +202,31 @@ class EurekaClientsTest {
         }
     }
 
-    private void findEachOtherWhenTheLeaderDies(String service, Kind kind) throws Exception {
+    private void assertDiscoverySurvivesFailover(String service, PeerFactory factory) throws Exception {
         ProcessCluster cluster = cluster();
-        Peer first = kind.start(cluster, service, FreePort.next());
-        Peer second = kind.start(cluster, service, FreePort.next());
-        awaitFound(first, first.name, second.name);
-        awaitFound(second, first.name, second.name);
+        Peer first = factory.start(cluster, service, FreePort.next());
+        Peer second = factory.start(cluster, service, FreePort.next());
+        awaitDiscovered(first, first.name, second.name);
+        awaitDiscovered(second, first.name, second.name);
 
         cluster.moveLeader(KILLED);
         cluster.kill(KILLED);
         HttpTester survivor = new HttpTester(cluster.clientPort(SURVIVOR));
-        String silent = kind.name(1);
-        registerSilent(survivor, service, silent);
-        awaitExpiry(silent, first, second);
+        String expiring = factory.name(1);
+        registerWithoutHeartbeats(survivor, service, expiring);
+        awaitExpiry(expiring, first, second);
 
         second.program.stop();
-        awaitFound(first, first.name);
+        awaitDiscovered(first, first.name);
         cluster.restartKilled();
-        Peer third = kind.start(cluster, service, FreePort.next());
-        awaitFound(first, first.name, third.name);
+        Peer third = factory.start(cluster, service, FreePort.next());
+        awaitDiscovered(first, first.name, third.name);
         third.program.kill();
-        awaitFound(first, first.name);
+        awaitDiscovered(first, first.name);
     }
 
     /** Registers an instance that sends no heartbeats. Its expiry shows that a full TTL has passed. */
-    private static void registerSilent(HttpTester member, String service, String name) {
+    private static void registerWithoutHeartbeats(HttpTester member, String service, String name) {
         String body = "{\"instance\":{\"app\":\"" + service + "\",\"instanceId\":\"" + name
                 + "\",\"hostName\":\"127.0.0.1\",\"ipAddr\":\"127.0.0.1\",\"port\":1,\"leaseInfo\":{\"durationInSecs\":"
                 + TTL_SECONDS + "},\"dataCenterInfo\":{\"name\":\"MyOwn\"}}}";
@@ -239,7 +240,7 @@ class EurekaClientsTest {
      * Waits until the peers have seen an instance appear and expire, and asserts that they keep seeing each other
      * meanwhile.
      */
-    private static void awaitExpiry(String silent, Peer... peers) {
+    private static void awaitExpiry(String expiring, Peer... peers) {
         Set<String> seen = new TreeSet<>();
         Awaitility.await("the instance without heartbeats appears and expires")
                 .atMost(Duration.ofSeconds(60))
@@ -247,19 +248,19 @@ class EurekaClientsTest {
                 .until(() -> {
                     boolean isGone = true;
                     for (Peer peer : peers) {
-                        Set<String> found = peer.found.get();
+                        Set<String> found = peer.discoveredInstances.get();
                         assertThat(found).contains(peers[0].name, peers[1].name);
-                        isGone &= !found.contains(silent);
+                        isGone &= !found.contains(expiring);
                         seen.addAll(found);
                     }
-                    return isGone && seen.contains(silent);
+                    return isGone && seen.contains(expiring);
                 });
     }
 
-    private static void awaitFound(Peer peer, String... names) {
+    private static void awaitDiscovered(Peer peer, String... names) {
         Awaitility.await(peer.name + " finds " + String.join(", ", names))
                 .atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(100))
-                .untilAsserted(() -> assertThat(peer.found.get()).containsExactlyInAnyOrder(names));
+                .untilAsserted(() -> assertThat(peer.discoveredInstances.get()).containsExactlyInAnyOrder(names));
     }
 }

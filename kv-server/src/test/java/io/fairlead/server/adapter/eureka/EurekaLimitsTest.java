@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class EurekaLimitsTest {
     private final MemoryBudget memory = new MemoryBudget(1 << 20, System::nanoTime);
 
-    private static RegisteredInstance instance(String id, Map<String, String> metadata, Map<String, String> extras) {
+    private static RegisteredInstance newInstance(String id, Map<String, String> metadata, Map<String, String> extras) {
         return new RegisteredInstance(
                 new InstanceBuilder()
                         .service("a")
@@ -52,7 +52,7 @@ class EurekaLimitsTest {
 
     @Test
     void values_of_other_protocols_do_not_make_a_response_unreadable() throws Exception {
-        RegisteredInstance odd = instance(
+        RegisteredInstance invalid = newInstance(
                 "i",
                 Map.of("<".repeat(200), "x", "", "y", "kept", "\0"),
                 Map.of(
@@ -62,9 +62,9 @@ class EurekaLimitsTest {
                         "-1",
                         "eureka.isCoordinatingDiscoveryServer",
                         "?"));
-        Applications.Application application = new Applications.Application("A", List.of(InstanceDelta.of(odd)));
+        Applications.Application application = new Applications.Application("A", List.of(InstanceDelta.of(invalid)));
         ResponseFormat.BodyWriter body =
-                (out, format) -> application.write(out, one -> format.instanceJson(one, any -> 0));
+                (out, format) -> application.write(out, delta -> format.instanceJson(delta, any -> 0));
 
         byte[] xml = new ResponseFormat(false, false).response(body).content().plain();
         JsonNode json = Json.MAPPER
@@ -83,12 +83,12 @@ class EurekaLimitsTest {
     }
 
     @Test
-    void a_delta_is_incomplete_when_removals_do_not_fit_into_memory() {
+    void delta_is_incomplete_when_removals_do_not_fit_into_memory() {
         RecentChanges recent = new RecentChanges(Clock.systemUTC(), memory);
         assertThat(recent.isComplete()).isTrue();
 
         for (int i = 0; i < 100; i++) {
-            RegisteredInstance removed = instance("i" + i, Map.of("a", "x".repeat(4000)), Map.of());
+            RegisteredInstance removed = newInstance("i" + i, Map.of("a", "x".repeat(4000)), Map.of());
             recent.add(List.of(new RegistryEvent(i, 0, RegistryEvent.Kind.LEFT, removed, removed)));
         }
 
@@ -97,7 +97,7 @@ class EurekaLimitsTest {
     }
 
     @Test
-    void a_response_of_a_peer_is_bounded() {
+    void oversized_peer_response_is_rejected() {
         BoundedBodySubscriber response = new BoundedBodySubscriber(Duration.ofMinutes(1));
         response.onNext(List.of(ByteBuffer.allocate(2 << 20), ByteBuffer.allocate(1)));
         assertThatThrownBy(response.getBody().toCompletableFuture()::join)
@@ -106,7 +106,7 @@ class EurekaLimitsTest {
 
     @Test
     @Tag("extended")
-    void a_batch_is_retried_after_a_failed_read_and_the_queue_is_bounded() throws Exception {
+    void batch_is_retried_after_a_failed_read_and_the_queue_is_bounded() throws Exception {
         CountDownLatch reads = new CountDownLatch(2);
         // Every registry read fails in this test, so the client never connects to this address.
         URI peer = URI.create("http://127.0.0.1:" + FreePort.next() + "/eureka");

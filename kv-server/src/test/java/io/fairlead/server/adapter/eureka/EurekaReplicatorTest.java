@@ -19,8 +19,8 @@ class EurekaReplicatorTest {
 
     private static TestMember first;
     private static TestMember second;
-    private static HttpTester here;
-    private static HttpTester there;
+    private static HttpTester local;
+    private static HttpTester remote;
 
     @BeforeAll
     static void start() throws IOException {
@@ -28,8 +28,8 @@ class EurekaReplicatorTest {
         first = new TestMember("--eureka-peers=http://127.0.0.1:" + secondPort + "/eureka/");
         second = new TestMember(
                 "--eureka-port=" + secondPort, "--eureka-peers=http://127.0.0.1:" + first.port() + "/eureka");
-        here = new HttpTester(first.port());
-        there = new HttpTester(second.port());
+        local = new HttpTester(first.port());
+        remote = new HttpTester(second.port());
     }
 
     @AfterAll
@@ -38,101 +38,103 @@ class EurekaReplicatorTest {
         second.close();
     }
 
-    private static String instance(String app, String more) {
+    private static String instanceJson(String app, String extraFields) {
         return "{\"app\":\"" + app + "\",\"instanceId\":\"a\",\"hostName\":\"h\",\"ipAddr\":\"i\","
-                + "\"dataCenterInfo\":{\"name\":\"MyOwn\"}" + more + "}";
+                + "\"dataCenterInfo\":{\"name\":\"MyOwn\"}" + extraFields + "}";
     }
 
-    private static void register(HttpTester where, String app, String more) {
-        assertThat(where.send("POST", "/eureka/apps/" + app, "{\"instance\":" + instance(app, more) + "}")
+    private static void register(HttpTester client, String app, String extraFields) {
+        assertThat(client.send("POST", "/eureka/apps/" + app, "{\"instance\":" + instanceJson(app, extraFields) + "}")
                         .status())
                 .isEqualTo(204);
     }
 
-    private static String status(HttpTester where, String app) {
-        JsonNode found = where.send("GET", "/eureka/apps/" + app + "/a", "", "accept", "application/json")
+    private static String readStatus(HttpTester client, String app) {
+        JsonNode found = client.send("GET", "/eureka/apps/" + app + "/a", "", "accept", "application/json")
                 .json()
                 .path("instance");
         return found.path("status").asText("NONE") + " "
                 + found.path("overriddenStatus").asText("NONE");
     }
 
-    private static void awaitStatus(HttpTester where, String app, String expected) {
+    private static void awaitStatus(HttpTester client, String app, String expected) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(50))
-                .untilAsserted(() -> assertThat(status(where, app)).isEqualTo(expected));
+                .untilAsserted(() -> assertThat(readStatus(client, app)).isEqualTo(expected));
     }
 
-    private static JsonNode tell(String message) {
-        return here.send("POST", BATCH, "{\"replicationList\":[" + message + "]}")
+    private static JsonNode sendReplicationItem(String message) {
+        return local.send("POST", BATCH, "{\"replicationList\":[" + message + "]}")
                 .json()
                 .at("/responseList/0");
     }
 
     @Test
-    void what_clients_say_here_is_known_there() {
-        register(here, "SAID", ",\"lastDirtyTimestamp\":1000");
-        awaitStatus(there, "SAID", "UP UNKNOWN");
+    void registration_status_change_and_cancel_are_replicated_to_the_peer() {
+        register(local, "SAID", ",\"lastDirtyTimestamp\":1000");
+        awaitStatus(remote, "SAID", "UP UNKNOWN");
 
-        here.send("PUT", "/eureka/apps/SAID/a/status?value=OUT_OF_SERVICE");
-        awaitStatus(there, "SAID", "OUT_OF_SERVICE OUT_OF_SERVICE");
-        here.send("DELETE", "/eureka/apps/SAID/a/status?value=UP");
-        awaitStatus(there, "SAID", "UP UNKNOWN");
+        local.send("PUT", "/eureka/apps/SAID/a/status?value=OUT_OF_SERVICE");
+        awaitStatus(remote, "SAID", "OUT_OF_SERVICE OUT_OF_SERVICE");
+        local.send("DELETE", "/eureka/apps/SAID/a/status?value=UP");
+        awaitStatus(remote, "SAID", "UP UNKNOWN");
 
-        here.send("DELETE", "/eureka/apps/SAID/a");
-        awaitStatus(there, "SAID", "NONE NONE");
+        local.send("DELETE", "/eureka/apps/SAID/a");
+        awaitStatus(remote, "SAID", "NONE NONE");
     }
 
     @Test
-    void a_peer_that_does_not_know_an_instance_gets_it_at_the_next_heartbeat() {
-        register(there, "LOST", "");
-        awaitStatus(here, "LOST", "UP UNKNOWN");
-        tell("{\"appName\":\"LOST\",\"id\":\"a\",\"action\":\"Cancel\"}");
-        assertThat(status(here, "LOST")).isEqualTo("NONE NONE");
+    void peer_that_does_not_know_an_instance_gets_it_at_the_next_heartbeat() {
+        register(remote, "LOST", "");
+        awaitStatus(local, "LOST", "UP UNKNOWN");
+        sendReplicationItem("{\"appName\":\"LOST\",\"id\":\"a\",\"action\":\"Cancel\"}");
+        assertThat(readStatus(local, "LOST")).isEqualTo("NONE NONE");
 
-        there.send("PUT", "/eureka/apps/LOST/a");
+        remote.send("PUT", "/eureka/apps/LOST/a");
 
-        awaitStatus(here, "LOST", "UP UNKNOWN");
+        awaitStatus(local, "LOST", "UP UNKNOWN");
     }
 
     @Test
-    void whoever_is_behind_is_told_what_is_newer() {
-        register(here, "NEWER", ",\"lastDirtyTimestamp\":2000");
+    void outdated_peer_heartbeat_gets_409_with_the_newer_instance() {
+        register(local, "NEWER", ",\"lastDirtyTimestamp\":2000");
         String heartbeat = "{\"appName\":\"NEWER\",\"id\":\"a\",\"action\":\"Heartbeat\",\"lastDirtyTimestamp\":";
 
-        assertThat(tell(heartbeat + "2000}")).hasToString("{\"statusCode\":200}");
-        assertThat(tell(heartbeat + "3000}")).hasToString("{\"statusCode\":404}");
-        JsonNode answer = tell(heartbeat + "1000}");
-        assertThat(answer.get("statusCode").asInt()).isEqualTo(409);
-        assertThat(answer.at("/responseEntity/lastDirtyTimestamp").asText()).isEqualTo("2000");
+        assertThat(sendReplicationItem(heartbeat + "2000}")).hasToString("{\"statusCode\":200}");
+        assertThat(sendReplicationItem(heartbeat + "3000}")).hasToString("{\"statusCode\":404}");
+        JsonNode response = sendReplicationItem(heartbeat + "1000}");
+        assertThat(response.get("statusCode").asInt()).isEqualTo(409);
+        assertThat(response.at("/responseEntity/lastDirtyTimestamp").asText()).isEqualTo("2000");
     }
 
     @Test
-    void metadata_that_an_operator_sets_on_a_peer_arrives() {
-        register(here, "EDITED", ",\"lastDirtyTimestamp\":2000");
+    void replicated_metadata_update_is_applied_unless_it_is_older() {
+        register(local, "EDITED", ",\"lastDirtyTimestamp\":2000");
         String register = "{\"appName\":\"EDITED\",\"id\":\"a\",\"action\":\"Register\",\"instanceInfo\":";
 
-        tell(register + instance("EDITED", ",\"lastDirtyTimestamp\":2000,\"metadata\":{\"k\":\"new\"}") + "}");
-        tell(register + instance("EDITED", ",\"lastDirtyTimestamp\":1000,\"metadata\":{\"k\":\"old\"}") + "}");
+        sendReplicationItem(
+                register + instanceJson("EDITED", ",\"lastDirtyTimestamp\":2000,\"metadata\":{\"k\":\"new\"}") + "}");
+        sendReplicationItem(
+                register + instanceJson("EDITED", ",\"lastDirtyTimestamp\":1000,\"metadata\":{\"k\":\"old\"}") + "}");
 
-        assertThat(here.send("GET", "/eureka/apps/EDITED/a").body()).contains("<k>new</k>");
+        assertThat(local.send("GET", "/eureka/apps/EDITED/a").body()).contains("<k>new</k>");
     }
 
     @Test
-    void each_message_is_answered_in_its_place_also_those_that_are_wrong() {
+    void batch_returns_a_status_for_each_item_in_order_including_invalid_items() {
         String register = "{\"appName\":\"PLACED\",\"id\":\"a\",\"action\":\"Register\",\"instanceInfo\":"
-                + instance("PLACED", "") + "}";
+                + instanceJson("PLACED", "") + "}";
         String cancel = "{\"appName\":\"PLACED\",\"id\":\"a\",\"action\":\"Cancel\"}";
 
-        JsonNode answers = here.send(
+        JsonNode responses = local.send(
                         "POST",
                         BATCH,
                         "{\"replicationList\":[" + cancel + "," + register + "," + cancel
                                 + ",{},{\"appName\":\"PLACED\"," + "\"id\":\"a\",\"action\":\"Register\"}]}")
                 .json();
 
-        assertThat(answers.findValuesAsText("statusCode")).containsExactly("404", "200", "200", "400", "400");
-        assertThat(here.send("POST", BATCH, "{").status()).isEqualTo(400);
+        assertThat(responses.findValuesAsText("statusCode")).containsExactly("404", "200", "200", "400", "400");
+        assertThat(local.send("POST", BATCH, "{").status()).isEqualTo(400);
     }
 }

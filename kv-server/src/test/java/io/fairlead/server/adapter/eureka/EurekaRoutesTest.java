@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.service.registry.InstanceLease;
 import java.io.IOException;
@@ -43,30 +43,31 @@ class EurekaRoutesTest {
         member.close();
     }
 
-    private static String instance(String app, String id, String more) {
+    private static String instanceJson(String app, String id, String extraFields) {
         return "{\"instance\":{\"instanceId\":\"" + id + "\",\"app\":\"" + app
                 + "\",\"hostName\":\"h1\",\"ipAddr\":\"10.1.0.7\",\"port\":{\"$\":8080,\"@enabled\":\"true\"},"
-                + "\"vipAddress\":\"" + app + "\"," + DATA_CENTER + more + "}}";
+                + "\"vipAddress\":\"" + app + "\"," + DATA_CENTER + extraFields + "}}";
     }
 
-    private static void register(String app, String id, String more) {
-        Answer answer = http.send("POST", APPS + app, instance(app, id, more), "content-type", "application/json");
-        assertThat(answer.status()).as(answer.body()).isEqualTo(204);
+    private static void register(String app, String id, String extraFields) {
+        HttpResult response =
+                http.send("POST", APPS + app, instanceJson(app, id, extraFields), "content-type", "application/json");
+        assertThat(response.status()).as(response.body()).isEqualTo(204);
     }
 
-    private static JsonNode json(String path) {
-        Answer answer = http.send("GET", path, "", "accept", "application/json");
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("content-type")).contains("application/json");
-        return answer.json();
+    private static JsonNode getJson(String path) {
+        HttpResult response = http.send("GET", path, "", "accept", "application/json");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.headers().firstValue("content-type")).contains("application/json");
+        return response.json();
     }
 
-    private static JsonNode find(String app, String id) {
-        return json(APPS + app + "/" + id).get("instance");
+    private static JsonNode getInstance(String app, String id) {
+        return getJson(APPS + app + "/" + id).get("instance");
     }
 
-    private static String status(String app, String id) {
-        JsonNode found = find(app, id);
+    private static String readStatus(String app, String id) {
+        JsonNode found = getInstance(app, id);
         return found.get("status").asText() + " "
                 + found.get("overriddenStatus").asText();
     }
@@ -76,40 +77,42 @@ class EurekaRoutesTest {
     }
 
     @Test
-    void an_instance_is_read_as_json_with_the_types_that_clients_expect() {
+    void instance_is_read_as_json_with_the_types_that_clients_expect() {
         register(
                 "Typed",
                 "10.1.0.7:typed:8080",
                 ",\"metadata\":{\"NODE_GROUP_ID\":0},\"lastDirtyTimestamp\":\"1699999999000\","
                         + "\"homePageUrl\":\"http://10.1.0.7:8080/\",\"sid\":\"na\",\"asgName\":null");
 
-        JsonNode found = find("typed", "10.1.0.7:typed:8080");
+        JsonNode found = getInstance("typed", "10.1.0.7:typed:8080");
 
-        long came = found.at("/leaseInfo/registrationTimestamp").asLong();
+        long registeredMillis = found.at("/leaseInfo/registrationTimestamp").asLong();
         assertThat(found)
                 .hasToString("{\"instanceId\":\"10.1.0.7:typed:8080\",\"hostName\":\"h1\",\"app\":\"TYPED\","
                         + "\"ipAddr\":\"10.1.0.7\",\"status\":\"UP\",\"overriddenStatus\":\"UNKNOWN\","
                         + "\"port\":{\"$\":8080,\"@enabled\":\"true\"},\"securePort\":{\"$\":7002,\"@enabled\":\"false\"},"
                         + "\"countryId\":1," + DATA_CENTER + ",\"leaseInfo\":{\"renewalIntervalInSecs\":30,"
-                        + "\"durationInSecs\":90,\"registrationTimestamp\":" + came + ",\"lastRenewalTimestamp\":"
-                        + came + ",\"evictionTimestamp\":0,\"serviceUpTimestamp\":" + came
+                        + "\"durationInSecs\":90,\"registrationTimestamp\":" + registeredMillis
+                        + ",\"lastRenewalTimestamp\":"
+                        + registeredMillis + ",\"evictionTimestamp\":0,\"serviceUpTimestamp\":" + registeredMillis
                         + "},\"metadata\":{\"NODE_GROUP_ID\":\"0\"},\"homePageUrl\":\"http://10.1.0.7:8080/\","
                         + "\"vipAddress\":\"Typed\",\"isCoordinatingDiscoveryServer\":\"false\","
-                        + "\"lastUpdatedTimestamp\":\"" + came + "\",\"lastDirtyTimestamp\":\"1699999999000\","
+                        + "\"lastUpdatedTimestamp\":\"" + registeredMillis
+                        + "\",\"lastDirtyTimestamp\":\"1699999999000\","
                         + "\"actionType\":\"ADDED\"}");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "*/*", "application/xml"})
-    void who_does_not_ask_for_json_gets_xml(String accept) {
+    void response_is_xml_unless_json_is_requested(String accept) {
         register("plain", "a", ",\"metadata\":{\"NODE_GROUP_ID\":0,\"a b\":\"<&>\"},\"homePageUrl\":\"\"");
 
-        Answer answer = accept.isEmpty()
+        HttpResult response = accept.isEmpty()
                 ? http.send("GET", APPS + "PLAIN")
                 : http.send("GET", APPS + "PLAIN", "", "accept", accept);
 
-        assertThat(answer.headers().firstValue("content-type")).contains("application/xml");
-        assertThat(answer.body())
+        assertThat(response.headers().firstValue("content-type")).contains("application/xml");
+        assertThat(response.body())
                 .startsWith(
                         "<application><name>PLAIN</name><instance><instanceId>a</instanceId><hostName>h1</hostName>")
                 .contains(
@@ -123,7 +126,7 @@ class EurekaRoutesTest {
 
     /** The native API accepts values that no Eureka client would send. */
     @Test
-    void one_instance_cannot_spoil_the_answers_about_others() {
+    void invalid_fields_of_one_instance_do_not_break_the_application_list() {
         String extras = "\"eureka.dataCenterInfo\":\"Amazon\",\"eureka.dataCenterInfo.metadata.!\":\"x\","
                 + "\"eureka.dataCenterInfo.metadata.@class\":\"\\u0001\"";
         String odd = "/registry/v1/services/odd/instances/a";
@@ -131,15 +134,15 @@ class EurekaRoutesTest {
                         .status())
                 .isEqualTo(200);
 
-        Answer answer = http.send("GET", APPS, "", "accept", "application/xml");
+        HttpResult response = http.send("GET", APPS, "", "accept", "application/xml");
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).contains("<name>ODD</name>").endsWith("</applications>");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.body()).contains("<name>ODD</name>").endsWith("</applications>");
         assertThat(http.send("DELETE", odd).status()).isEqualTo(204);
     }
 
     @Test
-    void what_is_registered_as_xml_is_read_as_json() {
+    void instance_registered_as_xml_is_readable_as_json() {
         String xml = "<instance><instanceId>x:1</instanceId><hostName>h1</hostName><app>FROMXML</app>"
                 + "<ipAddr>10.1.0.8</ipAddr><overriddenstatus>UNKNOWN</overriddenstatus>"
                 + "<port enabled=\"true\">81</port><securePort enabled=\"true\">443</securePort>"
@@ -150,7 +153,7 @@ class EurekaRoutesTest {
                         .status())
                 .isEqualTo(204);
 
-        JsonNode found = find("FROMXML", "x:1");
+        JsonNode found = getInstance("FROMXML", "x:1");
 
         assertThat(found.get("metadata")).hasToString("{\"a_b$c d\":\"<1>\"}");
         assertThat(found.at("/port/$").asInt()).isEqualTo(81);
@@ -159,26 +162,26 @@ class EurekaRoutesTest {
     }
 
     @Test
-    void a_client_may_leave_out_most_and_write_the_rest_as_it_likes() {
+    void registration_accepts_missing_fields_and_loose_types() {
         String body = "{\"instance\":{\"app\":\"sloppy\",\"hostName\":\"h9\",\"ipAddr\":\"10.1.0.9\",\"port\":8081,"
                 + "\"dataCenterInfo\":{\"name\":\"MyOwn\"},\"appGroupName\":null,\"leaseInfo\":{\"durationInSecs\":\"0\"},"
                 + "\"isCoordinatingDiscoveryServer\":false,\"metadata\":{\"n\":1,\"b\":true,\"gone\":null}}}";
         assertThat(http.send("POST", APPS + "Sloppy", body).status()).isEqualTo(204);
 
-        JsonNode found = find("SLOPPY", "h9");
+        JsonNode found = getInstance("SLOPPY", "h9");
 
         assertThat(found.get("port")).hasToString("{\"$\":8081,\"@enabled\":\"true\"}");
         assertThat(found.get("metadata")).hasToString("{\"b\":\"true\",\"n\":\"1\"}");
         assertThat(found.at("/leaseInfo/durationInSecs").asInt()).isEqualTo(90);
-        assertThat(json("/eureka/instances/h9").at("/instance/app").asText()).isEqualTo("SLOPPY");
+        assertThat(getJson("/eureka/instances/h9").at("/instance/app").asText()).isEqualTo("SLOPPY");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/eureka/apps", "/eureka/apps/", "/eureka/v2/apps/", "/eureka/v1/apps"})
-    void everything_is_there_under_all_roots(String path) {
+    void applications_are_listed_under_every_path_prefix(String path) {
         register("rooted", "a", "");
 
-        JsonNode all = json(path).get("applications");
+        JsonNode all = getJson(path).get("applications");
 
         assertThat(all.get("application").findValuesAsText("name")).contains("ROOTED");
         assertThat(all.get("apps__hashcode").asText()).contains("UP_");
@@ -186,7 +189,7 @@ class EurekaRoutesTest {
     }
 
     @Test
-    void other_doors_see_the_same_instance_at_the_same_revision() {
+    void eureka_instance_is_visible_in_the_native_api() {
         register("shared", "a", ",\"metadata\":{\"zone\":\"z1\"}");
 
         JsonNode found =
@@ -194,51 +197,51 @@ class EurekaRoutesTest {
 
         assertThat(found.get("host").asText()).isEqualTo("10.1.0.7");
         assertThat(found.get("zone").asText()).isEqualTo("z1");
-        assertThat(json("/eureka/apps").at("/applications/versions__delta").asLong())
+        assertThat(getJson("/eureka/apps").at("/applications/versions__delta").asLong())
                 .isGreaterThanOrEqualTo(found.get("revision").asLong());
     }
 
     @Test
-    void instances_of_other_doors_are_found_by_the_name_of_their_service() {
+    void native_instance_is_found_with_its_service_name_as_vip() {
         http.send(
                 "PUT",
                 "/registry/v1/services/Native/instances/n1",
                 "{\"host\":\"10.2.0.1\",\"port\":90,\"zone\":\"z2\"}");
 
-        JsonNode found = json("/eureka/vips/native").at("/applications/application/0/instance/0");
+        JsonNode found = getJson("/eureka/vips/native").at("/applications/application/0/instance/0");
 
         assertThat(found.get("hostName").asText()).isEqualTo("10.2.0.1");
         assertThat(found.at("/metadata/zone").asText()).isEqualTo("z2");
         http.send("POST", "/registry/v1/services/native/instances/n1/drain");
-        assertThat(status("native", "n1")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
+        assertThat(readStatus("native", "n1")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
     }
 
     @Test
-    void what_other_doors_write_never_keeps_clients_from_reading() {
+    void invalid_eureka_fields_of_a_native_instance_fall_back_to_valid_values() {
         String extras = "{\"eureka.countryId\":\"x\",\"eureka.port\":\"y\",\"eureka.dataCenterInfo\":\"Moon\"}";
         http.send(
                 "PUT",
                 "/registry/v1/services/odd/instances/a",
                 "{\"host\":\"h\",\"ttlSeconds\":5000000000,\"extras\":" + extras + "}");
 
-        JsonNode found = find("ODD", "a");
+        JsonNode found = getInstance("ODD", "a");
 
         assertThat(found.get("countryId").asInt()).isEqualTo(1);
         assertThat(found.at("/port/$").asInt()).isEqualTo(7001);
         assertThat(found.at("/dataCenterInfo/name").asText()).isEqualTo("MyOwn");
         assertThat(found.at("/leaseInfo/durationInSecs").asLong()).isEqualTo(Integer.MAX_VALUE);
-        json("/eureka/apps");
+        getJson("/eureka/apps");
     }
 
     @Test
-    void where_an_instance_stands_is_one_thing_for_all_doors() {
+    void zone_is_shared_between_eureka_and_the_native_api() {
         register("placed", "a", ",\"metadata\":{\"zone\":\"z1\"}");
 
         http.send("PATCH", "/registry/v1/services/placed/instances/a", "{\"zone\":\"z2\"}");
-        assertThat(find("placed", "a").at("/metadata/zone").asText()).isEqualTo("z2");
+        assertThat(getInstance("placed", "a").at("/metadata/zone").asText()).isEqualTo("z2");
         assertThat(send("PUT", APPS + "PLACED/a/metadata?zone=z3")).isEqualTo(200);
 
-        assertThat(find("placed", "a").at("/metadata/zone").asText()).isEqualTo("z3");
+        assertThat(getInstance("placed", "a").at("/metadata/zone").asText()).isEqualTo("z3");
         assertThat(http.send("GET", "/registry/v1/services/placed/instances/a")
                         .json()
                         .get("zone")
@@ -247,23 +250,23 @@ class EurekaRoutesTest {
     }
 
     @Test
-    void a_heartbeat_has_no_body_and_is_refused_to_who_is_not_known_or_has_newer_data() {
+    void heartbeat_returns_an_empty_body_and_404_for_unknown_or_newer_instances() {
         register("beating", "a", ",\"lastDirtyTimestamp\":1000");
 
-        Answer answer = http.send("PUT", APPS + "BEATING/a?status=UP&lastDirtyTimestamp=1000", "{}");
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("content-length")).contains("0");
+        HttpResult response = http.send("PUT", APPS + "BEATING/a?status=UP&lastDirtyTimestamp=1000", "{}");
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.headers().firstValue("content-length")).contains("0");
         assertThat(send("PUT", APPS + "BEATING/a")).isEqualTo(200);
         assertThat(send("PUT", APPS + "BEATING/a?lastDirtyTimestamp=999")).isEqualTo(200);
         assertThat(send("PUT", APPS + "BEATING/a?lastDirtyTimestamp=99999999999999"))
                 .isEqualTo(404);
-        Answer unknown = http.send("PUT", APPS + "BEATING/b");
+        HttpResult unknown = http.send("PUT", APPS + "BEATING/b");
         assertThat(unknown.status()).isEqualTo(404);
         assertThat(unknown.headers().firstValue("content-length")).contains("0");
     }
 
     @Test
-    void an_instance_without_heartbeats_is_gone_when_its_time_is_over() {
+    void instance_without_heartbeats_expires_after_its_lease_duration() {
         register("mortal", "b", ",\"leaseInfo\":{\"durationInSecs\":600}");
         assertThat(InstanceLease.find(http, "mortal", "b").grantedSeconds()).isEqualTo(600);
 
@@ -280,56 +283,57 @@ class EurekaRoutesTest {
     }
 
     @Test
-    void an_operator_overrides_the_status_until_he_takes_it_back() {
+    void status_override_applies_until_it_is_deleted() {
         register("walk", "a", "");
-        assertThat(status("walk", "a")).isEqualTo("UP UNKNOWN");
+        assertThat(readStatus("walk", "a")).isEqualTo("UP UNKNOWN");
 
         assertThat(send("PUT", APPS + "WALK/a/status?value=OUT_OF_SERVICE")).isEqualTo(200);
-        assertThat(find("walk", "a").get("actionType").asText()).isEqualTo("MODIFIED");
+        assertThat(getInstance("walk", "a").get("actionType").asText()).isEqualTo("MODIFIED");
         register("walk", "a", "");
         assertThat(send("PUT", APPS + "WALK/a?status=UP")).isEqualTo(200);
-        assertThat(status("walk", "a")).isEqualTo("OUT_OF_SERVICE OUT_OF_SERVICE");
+        assertThat(readStatus("walk", "a")).isEqualTo("OUT_OF_SERVICE OUT_OF_SERVICE");
 
         assertThat(send("DELETE", APPS + "WALK/a/status")).isEqualTo(200);
-        assertThat(status("walk", "a")).isEqualTo("UNKNOWN UNKNOWN");
+        assertThat(readStatus("walk", "a")).isEqualTo("UNKNOWN UNKNOWN");
         assertThat(send("PUT", APPS + "WALK/a?status=UP")).isEqualTo(404);
         register("walk", "a", "");
-        assertThat(status("walk", "a")).isEqualTo("UP UNKNOWN");
+        assertThat(readStatus("walk", "a")).isEqualTo("UP UNKNOWN");
         assertThat(send("DELETE", APPS + "WALK/a/status?value=UP")).isEqualTo(200);
-        assertThat(status("walk", "a")).isEqualTo("UP UNKNOWN");
+        assertThat(readStatus("walk", "a")).isEqualTo("UP UNKNOWN");
     }
 
     @Test
-    void an_old_registration_that_comes_late_changes_nothing() {
+    void old_registration_that_comes_late_changes_nothing() {
         register("late", "a", ",\"status\":\"DOWN\",\"lastDirtyTimestamp\":1000");
         register("late", "a", ",\"status\":\"OUT_OF_SERVICE\",\"lastDirtyTimestamp\":2000");
         register("late", "a", ",\"status\":\"UP\",\"lastDirtyTimestamp\":1500");
 
-        assertThat(status("late", "a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
+        assertThat(readStatus("late", "a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
     }
 
     @Test
     void metadata_can_be_added_and_changes_the_version_but_not_the_hash() {
         register("tagged", "a", ",\"metadata\":{\"x\":\"1\"}");
-        JsonNode before = json("/eureka/apps/delta").get("applications");
+        JsonNode before = getJson("/eureka/apps/delta").get("applications");
 
         assertThat(send("PUT", APPS + "TAGGED/a/metadata?y=2&y=3&z=%3Cscript%3E"))
                 .isEqualTo(200);
 
-        JsonNode after = json("/eureka/apps/delta").get("applications");
-        assertThat(find("tagged", "a").get("metadata")).hasToString("{\"x\":\"1\",\"y\":\"2\",\"z\":\"<script>\"}");
+        JsonNode after = getJson("/eureka/apps/delta").get("applications");
+        assertThat(getInstance("tagged", "a").get("metadata"))
+                .hasToString("{\"x\":\"1\",\"y\":\"2\",\"z\":\"<script>\"}");
         assertThat(after.get("versions__delta")).isNotEqualTo(before.get("versions__delta"));
         assertThat(after.get("apps__hashcode")).isEqualTo(before.get("apps__hashcode"));
         assertThat(send("PUT", APPS + "TAGGED/b/metadata?y=2")).isEqualTo(404);
     }
 
     @Test
-    void the_delta_has_who_came_and_who_left() {
+    void delta_lists_added_and_deleted_instances() {
         register("leaving", "a", "");
         register("leaving", "b", "");
         assertThat(send("DELETE", APPS + "LEAVING/a")).isEqualTo(200);
 
-        JsonNode delta = json("/eureka/v2/apps/delta").get("applications");
+        JsonNode delta = getJson("/eureka/v2/apps/delta").get("applications");
 
         JsonNode leaving = StreamSupport.stream(delta.get("application").spliterator(), false)
                 .filter(application -> application.get("name").asText().equals("LEAVING"))
@@ -340,24 +344,25 @@ class EurekaRoutesTest {
             assertThat(instance.get("actionType").asText())
                     .isEqualTo(instance.get("instanceId").asText().equals("a") ? "DELETED" : "ADDED");
         }
-        assertThat(delta.get("apps__hashcode")).isEqualTo(json("/eureka/apps").at("/applications/apps__hashcode"));
+        assertThat(delta.get("apps__hashcode"))
+                .isEqualTo(getJson("/eureka/apps").at("/applications/apps__hashcode"));
         assertThat(send("DELETE", APPS + "LEAVING/a")).isEqualTo(404);
     }
 
     @Test
-    void each_name_of_a_list_finds_the_instance() {
+    void instance_is_found_by_each_of_its_comma_separated_vips() {
         register("listed", "a", ",\"secureVipAddress\":\"s1, s2\"");
         register("listed", "b", ",\"vipAddress\":\"v1,v2\"");
 
-        assertThat(json("/eureka/vips/V2").findValuesAsText("instanceId")).containsExactly("b");
-        assertThat(json("/eureka/svips/s2").findValuesAsText("instanceId")).containsExactly("a");
-        assertThat(json("/eureka/vips/nobody"))
+        assertThat(getJson("/eureka/vips/V2").findValuesAsText("instanceId")).containsExactly("b");
+        assertThat(getJson("/eureka/svips/s2").findValuesAsText("instanceId")).containsExactly("a");
+        assertThat(getJson("/eureka/vips/nobody"))
                 .hasToString(
                         "{\"applications\":{\"versions__delta\":\"-1\",\"apps__hashcode\":\"\",\"application\":[]}}");
     }
 
     @Test
-    void a_compact_answer_says_how_to_reach_an_instance_and_no_more() {
+    void compact_response_contains_only_the_essential_fields() {
         register("compact", "a", ",\"metadata\":{\"x\":\"1\"}");
 
         JsonNode found = http.send(
@@ -384,12 +389,13 @@ class EurekaRoutesTest {
     }
 
     @Test
-    void names_are_data_whatever_is_in_them() {
+    void special_characters_in_names_are_escaped() {
         String path = APPS + "a%2Fb%22%3Cscript%3E/";
-        String body = instance("a/b\\\"<script>", "x/<y>&\\u0001", ",\"metadata\":{\"@class\":\"evil\",\"\":\"e\"}");
+        String body =
+                instanceJson("a/b\\\"<script>", "x/<y>&\\u0001", ",\"metadata\":{\"@class\":\"evil\",\"\":\"e\"}");
         assertThat(http.send("POST", path, body).status()).isEqualTo(204);
 
-        JsonNode found = json(path).get("application");
+        JsonNode found = getJson(path).get("application");
         String xml = http.send("GET", path).body();
 
         assertThat(found.get("name").asText()).isEqualTo("A/B\"<SCRIPT>");
@@ -416,28 +422,28 @@ class EurekaRoutesTest {
         <a><a><a><a><a><a><a><a><a><a></a></a></a></a></a></a></a></a></a></a>            | nested more than 8 levels deep
         []                                                                                | Missing instanceId
         """)
-    void what_is_wrong_is_said_and_changes_nothing(String body, String message) {
-        Answer answer = http.send("POST", APPS + "BAD", body);
+    void invalid_registration_is_rejected_with_its_cause(String body, String message) {
+        HttpResult response = http.send("POST", APPS + "BAD", body);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.body()).contains(message);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains(message);
         assertThat(send("GET", APPS + "BAD")).isEqualTo(404);
     }
 
     @Test
-    void xml_cannot_bring_in_files(@TempDir Path directory) throws IOException {
+    void xml_external_entities_are_rejected(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("name"), "BAD");
         String body = "<!DOCTYPE a [<!ENTITY e SYSTEM \"" + file.toUri() + "\">]><instance><app>&e;</app>"
                 + "<hostName>h</hostName><ipAddr>i</ipAddr><dataCenterInfo><name>MyOwn</name></dataCenterInfo></instance>";
 
-        Answer answer = http.send("POST", APPS + "BAD", body);
+        HttpResult response = http.send("POST", APPS + "BAD", body);
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(400);
+        assertThat(response.status()).as(response.body()).isEqualTo(400);
         assertThat(send("GET", APPS + "BAD")).isEqualTo(404);
     }
 
     @Test
-    void operators_hear_what_is_wrong() {
+    void invalid_admin_requests_get_an_error_status() {
         register("watched", "a", "");
 
         assertThat(http.send("PUT", APPS + "WATCHED/a/status?value=SIDEWAYS").body())

@@ -34,32 +34,32 @@ class EurekaRulesTest {
         assertThat(http.send("POST", "/eureka/apps/A", body).status()).isEqualTo(204);
     }
 
-    private static String status(HttpTester where, String id) {
-        return where.send("GET", "/eureka/apps/A/" + id, "", "accept", "application/json")
+    private static String readStatus(HttpTester client, String id) {
+        return client.send("GET", "/eureka/apps/A/" + id, "", "accept", "application/json")
                 .json()
                 .at("/instance/status")
                 .asText();
     }
 
     @Test
-    void eurekas_clients_have_a_port_of_their_own_where_no_others_are() {
+    void dedicated_eureka_port_does_not_serve_other_apis() {
         register("ported", "UP");
 
-        assertThat(status(http, "ported")).isEqualTo("UP");
-        assertThat(status(new HttpTester(member.port()), "ported")).isEqualTo("UP");
+        assertThat(readStatus(http, "ported")).isEqualTo("UP");
+        assertThat(readStatus(new HttpTester(member.port()), "ported")).isEqualTo("UP");
         assertThat(http.send("GET", "/health").status()).isEqualTo(200);
         assertThat(http.send("GET", "/v3/kv/range").status()).isEqualTo(404);
         assertThat(http.send("GET", "/registry/v1/services").status()).isEqualTo(404);
     }
 
     @Test
-    void who_is_up_stays_up_when_he_registers_as_out_of_service() {
+    void lease_exists_rule_keeps_an_instance_up_when_it_registers_as_out_of_service() {
         register("steady", "UP");
         register("steady", "OUT_OF_SERVICE");
-        assertThat(status(http, "steady")).isEqualTo("UP");
+        assertThat(readStatus(http, "steady")).isEqualTo("UP");
 
         register("steady", "DOWN");
         register("steady", "OUT_OF_SERVICE");
-        assertThat(status(http, "steady")).isEqualTo("OUT_OF_SERVICE");
+        assertThat(readStatus(http, "steady")).isEqualTo("OUT_OF_SERVICE");
     }
 }

@@ -54,37 +54,37 @@ class RenewalTimesTest {
                 any -> new TimeToLive(Math.max(0, heartbeatMillis + 90_000 - nowMillis) / 1000, 90));
     }
 
-    private long readAfter(long millis) {
+    private long advanceClockAndRead(long millis) {
         nowMillis += millis;
         times.refresh(List.of(INSTANCE)).toCompletableFuture().join();
         return times.lastRenewalMillis(INSTANCE);
     }
 
     @Test
-    void the_time_moves_with_heartbeats_and_not_without_them() {
-        long first = readAfter(5_300);
+    void last_renewal_time_advances_only_with_heartbeats() {
+        long first = advanceClockAndRead(5_300);
         assertThat(first).isBetween(heartbeatMillis, heartbeatMillis + 1000);
         for (int i = 0; i < 100; i++) {
-            assertThat(readAfter(1_370)).isEqualTo(first);
+            assertThat(advanceClockAndRead(1_370)).isEqualTo(first);
         }
 
         heartbeatMillis = nowMillis;
-        assertThat(readAfter(2_500)).isBetween(heartbeatMillis, heartbeatMillis + 1000);
+        assertThat(advanceClockAndRead(2_500)).isBetween(heartbeatMillis, heartbeatMillis + 1000);
 
         times.onHeartbeat(INSTANCE.lease());
-        assertThat(readAfter(0)).isEqualTo(nowMillis);
+        assertThat(advanceClockAndRead(0)).isEqualTo(nowMillis);
     }
 
     @Test
     void frequent_reads_share_one_request_to_the_leader() {
         for (int i = 0; i < 100; i++) {
-            readAfter(9);
+            advanceClockAndRead(9);
         }
         assertThat(requests).isOne();
     }
 
     @Test
-    void a_leader_that_does_not_respond_gets_one_batch_and_blocks_no_read() {
+    void leader_that_does_not_respond_gets_one_batch_and_blocks_no_read() {
         leaderResponds = new CompletableFuture<>();
 
         times.refresh(LongStream.rangeClosed(1, 2_500)
@@ -101,8 +101,8 @@ class RenewalTimesTest {
     }
 
     @Test
-    void the_memory_of_a_removed_instance_is_released() {
-        readAfter(0);
+    void memory_of_a_removed_instance_is_released() {
+        advanceClockAndRead(0);
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isPositive();
 
         times.onChanges(List.of(new RegistryEvent(2, nowMillis, RegistryEvent.Kind.LEFT, INSTANCE, INSTANCE)));

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 
 class SharedResponseCacheTest {
     private final MemoryBudget memory = new MemoryBudget(1 << 20, System::nanoTime);
-    private final SharedResponseCache answer = new SharedResponseCache(Duration.ofDays(1), memory);
-    private final List<Long> made = new ArrayList<>();
+    private final SharedResponseCache cache = new SharedResponseCache(Duration.ofDays(1), memory);
+    private final List<Long> renderedRevisions = new ArrayList<>();
 
-    private CompletionStage<SharedBody> ask(long revision) {
-        return answer.get(revision, () -> {
-            made.add(revision);
+    private CompletionStage<SharedBody> getResponse(long revision) {
+        return cache.get(revision, () -> {
+            renderedRevisions.add(revision);
             return body("" + revision);
         });
     }
@@ -38,7 +38,7 @@ class SharedResponseCacheTest {
         return completedFuture(new SharedBody.Plain(HttpBody.of(text)));
     }
 
-    private static String text(CompletionStage<SharedBody> content) throws Exception {
+    private static String awaitBodyText(CompletionStage<SharedBody> content) throws Exception {
         return new String(
                 content.toCompletableFuture()
                         .get(60, TimeUnit.SECONDS)
@@ -48,45 +48,45 @@ class SharedResponseCacheTest {
     }
 
     @Test
-    void it_is_made_once_for_a_revision() throws Exception {
-        assertThat(text(ask(7))).isEqualTo("7");
-        assertThat(text(ask(7))).isEqualTo("7");
-        assertThat(text(ask(5))).isEqualTo("7");
+    void response_is_rendered_once_per_revision() throws Exception {
+        assertThat(awaitBodyText(getResponse(7))).isEqualTo("7");
+        assertThat(awaitBodyText(getResponse(7))).isEqualTo("7");
+        assertThat(awaitBodyText(getResponse(5))).isEqualTo("7");
 
-        assertThat(made).containsExactly(7L);
+        assertThat(renderedRevisions).containsExactly(7L);
     }
 
     @Test
-    void whoever_asks_while_one_is_made_shares_the_next() throws Exception {
-        CompletableFuture<Void> begun = new CompletableFuture<>();
-        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
-        CompletionStage<SharedBody> first = answer.get(1, () -> {
-            begun.complete(null);
-            mayEnd.join();
+    void requests_that_arrive_during_rendering_share_the_next_rendering() throws Exception {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        CompletionStage<SharedBody> first = cache.get(1, () -> {
+            started.complete(null);
+            release.join();
             return body("1");
         });
-        begun.get(60, TimeUnit.SECONDS);
+        started.get(60, TimeUnit.SECONDS);
 
-        CompletionStage<SharedBody> second = ask(2);
-        CompletionStage<SharedBody> third = ask(3);
-        mayEnd.complete(null);
+        CompletionStage<SharedBody> second = getResponse(2);
+        CompletionStage<SharedBody> third = getResponse(3);
+        release.complete(null);
 
-        assertThat(text(first)).isEqualTo("1");
-        assertThat(text(second)).isEqualTo("3");
-        assertThat(text(third)).isEqualTo("3");
-        assertThat(made).containsExactly(3L);
+        assertThat(awaitBodyText(first)).isEqualTo("1");
+        assertThat(awaitBodyText(second)).isEqualTo("3");
+        assertThat(awaitBodyText(third)).isEqualTo("3");
+        assertThat(renderedRevisions).containsExactly(3L);
     }
 
     @Test
-    void a_response_is_charged_to_the_budget_and_dropped_when_memory_is_short() throws Exception {
-        text(ask(7));
+    void response_is_charged_to_the_budget_and_dropped_when_memory_is_short() throws Exception {
+        awaitBodyText(getResponse(7));
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isPositive();
 
         memory.open(MemoryBudget.Use.RESPONSES).charge(memory.maxBytes());
 
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isZero();
-        assertThat(text(ask(7))).isEqualTo("7");
-        assertThat(made).containsExactly(7L, 7L);
+        assertThat(awaitBodyText(getResponse(7))).isEqualTo("7");
+        assertThat(renderedRevisions).containsExactly(7L, 7L);
     }
 
     private SharedBody render(byte[] content) {
@@ -114,7 +114,7 @@ class SharedResponseCacheTest {
     }
 
     @Test
-    void a_large_response_is_kept_only_compressed() throws Exception {
+    void large_response_is_kept_only_compressed() throws Exception {
         byte[] content = "instance ".repeat(300_000).getBytes(UTF_8);
 
         SharedBody body = render(content);
@@ -129,7 +129,7 @@ class SharedResponseCacheTest {
     }
 
     @Test
-    void a_response_that_is_too_large_even_when_compressed_is_streamed() {
+    void response_that_is_too_large_even_when_compressed_is_streamed() {
         byte[] content = new byte[1 << 20];
         new Random(1).nextBytes(content);
 
@@ -138,12 +138,12 @@ class SharedResponseCacheTest {
     }
 
     @Test
-    void one_that_failed_is_made_anew() throws Exception {
-        CompletionStage<SharedBody> failed = answer.get(1, () -> {
+    void failed_rendering_is_not_cached() throws Exception {
+        CompletionStage<SharedBody> failed = cache.get(1, () -> {
             throw new IllegalStateException("no memory");
         });
-        assertThatThrownBy(() -> text(failed)).hasRootCauseMessage("no memory");
+        assertThatThrownBy(() -> awaitBodyText(failed)).hasRootCauseMessage("no memory");
 
-        assertThat(text(ask(1))).isEqualTo("1");
+        assertThat(awaitBodyText(getResponse(1))).isEqualTo("1");
     }
 }

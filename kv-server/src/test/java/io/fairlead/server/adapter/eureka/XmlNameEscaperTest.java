@@ -18,14 +18,14 @@ class XmlNameEscaperTest {
         "größe, gr_.00f6_.00dfe",
         "_.0020, __.0020",
     })
-    void keys_are_escaped_and_read_again(String key, String name) {
+    void escaped_keys_round_trip(String key, String name) {
         assertThat(XmlNameEscaper.escape(key)).isEqualTo(name);
         assertThat(XmlNameEscaper.unescape(name)).isEqualTo(key);
     }
 
     @ParameterizedTest
     @CsvSource({"_, _", "a_b, a_b", "a_., a_.", "a_.00g0, a_.00g0", "___, __"})
-    void what_nobody_has_escaped_stays_as_it_is(String name, String key) {
+    void invalid_escape_sequences_are_left_unchanged(String name, String key) {
         assertThat(XmlNameEscaper.unescape(name)).isEqualTo(key);
     }
 }

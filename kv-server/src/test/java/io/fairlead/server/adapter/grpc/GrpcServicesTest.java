@@ -9,8 +9,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.fairlead.server.Calls;
-import io.fairlead.server.OneMember;
+import io.fairlead.server.GrpcTestClient;
+import io.fairlead.server.InProcessMember;
 import io.fairlead.server.api.proto.health.HealthCheckRequest;
 import io.fairlead.server.api.proto.health.HealthCheckResponse;
 import io.fairlead.server.api.proto.health.HealthCheckResponse.ServingStatus;
@@ -38,13 +38,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the gRPC health and reflection services, which grpc-health-probe, Kubernetes and grpcurl use. */
 class GrpcServicesTest {
-    private static OneMember member;
-    private static Calls calls;
+    private static InProcessMember member;
+    private static GrpcTestClient calls;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        member = new OneMember(directory);
-        calls = new Calls(member.port());
+        member = new InProcessMember(directory);
+        calls = new GrpcTestClient(member.port());
     }
 
     @AfterAll
@@ -53,20 +53,21 @@ class GrpcServicesTest {
         member.close();
     }
 
-    private static HealthCheckRequest health(String service) {
+    private static HealthCheckRequest healthRequest(String service) {
         return HealthCheckRequest.newBuilder().setService(service).build();
     }
 
-    private static Iterator<HealthCheckResponse> watch(Calls calls, String service) {
-        return calls.stream("grpc.health.v1.Health/Watch", health(service), HealthCheckResponse.getDefaultInstance());
+    private static Iterator<HealthCheckResponse> watch(GrpcTestClient calls, String service) {
+        return calls.stream(
+                "grpc.health.v1.Health/Watch", healthRequest(service), HealthCheckResponse.getDefaultInstance());
     }
 
     @Test
-    void a_server_with_a_leader_serves() {
+    void health_is_serving_when_there_is_a_leader() {
         for (String service : List.of("", "etcdserverpb.KV", "readonly")) {
             assertThat(calls.call(
                                     "grpc.health.v1.Health/Check",
-                                    health(service),
+                                    healthRequest(service),
                                     HealthCheckResponse.getDefaultInstance())
                             .getStatus())
                     .as(service)
@@ -81,9 +82,11 @@ class GrpcServicesTest {
     }
 
     @Test
-    void a_service_that_there_is_not_is_unknown() {
+    void health_check_of_an_unknown_service_returns_not_found() {
         assertThatThrownBy(() -> calls.call(
-                        "grpc.health.v1.Health/Check", health("nobody"), HealthCheckResponse.getDefaultInstance()))
+                        "grpc.health.v1.Health/Check",
+                        healthRequest("nobody"),
+                        HealthCheckResponse.getDefaultInstance()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
                     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
                     assertThat(failure.getStatus().getDescription()).isEqualTo("unknown service");
@@ -92,9 +95,9 @@ class GrpcServicesTest {
     }
 
     @Test
-    void who_watches_hears_that_a_server_goes_down(@TempDir Path directory) throws IOException {
-        OneMember other = new OneMember(directory);
-        try (Calls toOther = new Calls(other.port())) {
+    void health_watch_reports_not_serving_on_shutdown(@TempDir Path directory) throws IOException {
+        InProcessMember other = new InProcessMember(directory);
+        try (GrpcTestClient toOther = new GrpcTestClient(other.port())) {
             Iterator<HealthCheckResponse> statuses = watch(toOther, "");
             assertThat(statuses.next().getStatus()).isEqualTo(ServingStatus.SERVING);
 
@@ -104,35 +107,36 @@ class GrpcServicesTest {
         }
     }
 
-    private static ServerReflectionResponse ask(String version, ServerReflectionRequest request) throws Exception {
-        CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
-        StreamObserver<ServerReflectionRequest> requests = calls.talk(
+    private static ServerReflectionResponse sendReflectionRequest(String version, ServerReflectionRequest request)
+            throws Exception {
+        CompletableFuture<ServerReflectionResponse> response = new CompletableFuture<>();
+        StreamObserver<ServerReflectionRequest> requests = calls.openWithObserver(
                 "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo",
                 request,
                 ServerReflectionResponse.getDefaultInstance(),
                 new StreamObserver<>() {
                     @Override
                     public void onNext(ServerReflectionResponse value) {
-                        answer.complete(value);
+                        response.complete(value);
                     }
 
                     @Override
                     public void onError(Throwable failure) {
-                        answer.completeExceptionally(failure);
+                        response.completeExceptionally(failure);
                     }
 
                     @Override
                     public void onCompleted() {
-                        answer.completeExceptionally(new AssertionError("no response"));
+                        response.completeExceptionally(new AssertionError("no response"));
                     }
                 });
         requests.onNext(request);
         requests.onCompleted();
-        return answer.get(60, TimeUnit.SECONDS);
+        return response.get(60, TimeUnit.SECONDS);
     }
 
     /** Builds a file descriptor from the reflection response alone, as grpcurl does. */
-    private static FileDescriptor build(ServerReflectionResponse response)
+    private static FileDescriptor buildDescriptor(ServerReflectionResponse response)
             throws InvalidProtocolBufferException, DescriptorValidationException {
         Map<String, FileDescriptorProto> files = new HashMap<>();
         List<ByteString> sent = response.getFileDescriptorResponse().getFileDescriptorProtoList();
@@ -140,22 +144,22 @@ class GrpcServicesTest {
             FileDescriptorProto proto = FileDescriptorProto.parseFrom(file);
             files.put(proto.getName(), proto);
         }
-        return build(FileDescriptorProto.parseFrom(sent.get(0)), files);
+        return buildDescriptor(FileDescriptorProto.parseFrom(sent.get(0)), files);
     }
 
-    private static FileDescriptor build(FileDescriptorProto file, Map<String, FileDescriptorProto> files)
+    private static FileDescriptor buildDescriptor(FileDescriptorProto file, Map<String, FileDescriptorProto> files)
             throws DescriptorValidationException {
         FileDescriptor[] imports = new FileDescriptor[file.getDependencyCount()];
         for (int i = 0; i < imports.length; i++) {
-            imports[i] = build(Objects.requireNonNull(files.get(file.getDependency(i))), files);
+            imports[i] = buildDescriptor(Objects.requireNonNull(files.get(file.getDependency(i))), files);
         }
         return FileDescriptor.buildFrom(file, imports);
     }
 
     @Test
-    void a_tool_learns_what_can_be_called_and_how() throws Exception {
+    void reflection_lists_and_describes_all_services() throws Exception {
         for (String version : List.of("v1", "v1alpha")) {
-            List<String> services = ask(
+            List<String> services = sendReflectionRequest(
                             version,
                             ServerReflectionRequest.newBuilder()
                                     .setListServices("*")
@@ -168,7 +172,7 @@ class GrpcServicesTest {
             assertThat(services)
                     .contains("etcdserverpb.KV", "grpc.health.v1.Health", "grpc.reflection.v1alpha.ServerReflection");
             for (String service : services) {
-                FileDescriptor file = build(ask(
+                FileDescriptor file = buildDescriptor(sendReflectionRequest(
                         version,
                         ServerReflectionRequest.newBuilder()
                                 .setFileContainingSymbol(service)
@@ -181,8 +185,8 @@ class GrpcServicesTest {
     }
 
     @Test
-    void files_have_the_names_that_etcd_gives_them() throws Exception {
-        FileDescriptor file = build(ask(
+    void reflection_uses_the_same_proto_file_names_as_etcd() throws Exception {
+        FileDescriptor file = buildDescriptor(sendReflectionRequest(
                 "v1",
                 ServerReflectionRequest.newBuilder()
                         .setFileByFilename("etcd/api/etcdserverpb/rpc.proto")
@@ -197,8 +201,8 @@ class GrpcServicesTest {
     }
 
     @Test
-    void what_there_is_not_is_not_found() throws Exception {
-        assertThat(ask(
+    void reflection_of_an_unknown_symbol_returns_not_found() throws Exception {
+        assertThat(sendReflectionRequest(
                                 "v1",
                                 ServerReflectionRequest.newBuilder()
                                         .setFileContainingSymbol("no.such.Symbol")

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.Teams;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.io.ByteArrayInputStream;
@@ -41,26 +41,26 @@ class NacosAdminTest {
         http = AdapterSupport.http(kv.members().get(0));
     }
 
-    private Answer send(String method, String path, String... headers) {
+    private HttpResult send(String method, String path, String... headers) {
         return http.send(method, "/nacos" + path, "", headers);
     }
 
-    private JsonNode data(String method, String path, String... headers) {
-        Answer answer = send(method, path, headers);
-        assertThat(answer.status()).as(path + " " + answer.body()).isEqualTo(200);
-        assertThat(answer.json().path("code").asInt(-1)).as(path).isEqualTo(path.startsWith("/v1/") ? 200 : 0);
-        return answer.json().path("data");
+    private JsonNode sendAndGetData(String method, String path, String... headers) {
+        HttpResult response = send(method, path, headers);
+        assertThat(response.status()).as(path + " " + response.body()).isEqualTo(200);
+        assertThat(response.json().path("code").asInt(-1)).as(path).isEqualTo(path.startsWith("/v1/") ? 200 : 0);
+        return response.json().path("data");
     }
 
     private void assertFails(int status, int code, String method, String path, String... headers) {
-        Answer answer = send(method, path, headers);
-        assertThat(List.of(answer.status(), answer.json().path("code").asInt()))
-                .as(path + " " + answer.body())
+        HttpResult response = send(method, path, headers);
+        assertThat(List.of(response.status(), response.json().path("code").asInt()))
+                .as(path + " " + response.body())
                 .containsExactly(status, code);
     }
 
     @Test
-    void unsupported_requests_fail_in_the_form_of_nacos_and_etcd_keeps_its_paths() {
+    void unsupported_requests_get_nacos_errors_without_shadowing_etcd_paths() {
         assertFails(501, 40001, "POST", "/v3/admin/core/ops/raft");
         assertFails(405, 40001, "PUT", "/v2/core/cluster/node/list");
         assertFails(404, 20004, "GET", "/v2/unknown");
@@ -74,59 +74,62 @@ class NacosAdminTest {
     }
 
     @Test
-    void a_document_is_published_searched_described_and_deleted_with_version_3() {
+    void v3_api_publishes_searches_annotates_and_deletes_a_document() {
         String id = "?namespaceId=life&groupName=G&dataId=a.yaml";
         assertFails(400, 10000, "POST", CONFIG + "?dataId=a&content=1");
         assertFails(400, 10000, "POST", CONFIG + id);
         assertFails(400, 20002, "POST", CONFIG + id + "!&content=1");
         assertFails(404, 20004, "GET", CONFIG + id);
-        assertThat(data("GET", "/v3/console/cs/config" + id).isNull()).isTrue();
+        assertThat(sendAndGetData("GET", "/v3/console/cs/config" + id).isNull()).isTrue();
 
-        data("POST", CONFIG + id + "&content=one&configTags=t&appName=shop");
-        data("POST", CONFIG + id + "&content=two");
-        data("POST", CONFIG + id + "&content=beta", "betaIps", "127.0.0.1");
-        JsonNode document = data("GET", CONFIG + id);
+        sendAndGetData("POST", CONFIG + id + "&content=one&configTags=t&appName=shop");
+        sendAndGetData("POST", CONFIG + id + "&content=two");
+        sendAndGetData("POST", CONFIG + id + "&content=beta", "betaIps", "127.0.0.1");
+        JsonNode document = sendAndGetData("GET", CONFIG + id);
         assertThat(document.path("content").asText()).isEqualTo("two");
-        assertThat(data("GET", CONFIG + "/beta" + id).path("grayRule").asText()).contains("127.0.0.1");
-        data("DELETE", CONFIG + "/beta" + id);
+        assertThat(sendAndGetData("GET", CONFIG + "/beta" + id).path("grayRule").asText())
+                .contains("127.0.0.1");
+        sendAndGetData("DELETE", CONFIG + "/beta" + id);
         assertFails(404, 20004, "GET", CONFIG + "/beta" + id);
 
         String list = CONFIG + "/list?namespaceId=life&";
-        assertThat(data("GET", list + "dataId=a*&configTags=t&type=yaml&configDetail=*w*")
+        assertThat(sendAndGetData("GET", list + "dataId=a*&configTags=t&type=yaml&configDetail=*w*")
                         .findValuesAsText("groupName"))
                 .containsExactly("G");
         for (String filter :
                 List.of("dataId=a*&search=accurate", "groupName=H", "type=json", "configTags=u", "configDetail=one")) {
-            assertThat(data("GET", list + filter).path("totalCount").asInt(-1))
+            assertThat(sendAndGetData("GET", list + filter).path("totalCount").asInt(-1))
                     .as(filter)
                     .isZero();
         }
 
         String history = "/v3/admin/cs/history";
-        assertThat(data("GET", history + "/list" + id).findValuesAsText("id")).containsExactly("4", "3", "2", "1");
-        assertThat(data(
+        assertThat(sendAndGetData("GET", history + "/list" + id).findValuesAsText("id"))
+                .containsExactly("4", "3", "2", "1");
+        assertThat(sendAndGetData(
                                 "GET",
                                 history + "/previous" + id + "&id="
                                         + document.path("id").asText())
                         .path("content")
                         .asText())
                 .isEqualTo("one");
-        JsonNode change = data("GET", "/v2/cs/history/detail" + id + "&nid=2");
+        JsonNode change = sendAndGetData("GET", "/v2/cs/history/detail" + id + "&nid=2");
         assertThat(change.path("originalContent").asText()
                         + change.path("updatedContent").asText())
                 .isEqualTo("onetwo");
 
-        data("PUT", CONFIG + "/metadata" + id + "&desc=limits");
-        assertThat(data("GET", CONFIG + id).toString()).contains("\"desc\":\"limits\"", "\"content\":\"two\"");
-        data("DELETE", CONFIG + "/batch?ids=" + document.path("id").asText());
-        assertThat(data("GET", history + "/configs?namespaceId=life")).isEmpty();
+        sendAndGetData("PUT", CONFIG + "/metadata" + id + "&desc=limits");
+        assertThat(sendAndGetData("GET", CONFIG + id).toString())
+                .contains("\"desc\":\"limits\"", "\"content\":\"two\"");
+        sendAndGetData("DELETE", CONFIG + "/batch?ids=" + document.path("id").asText());
+        assertThat(sendAndGetData("GET", history + "/configs?namespaceId=life")).isEmpty();
     }
 
     @Test
-    void a_large_document_is_cloned_exported_and_imported() throws IOException {
+    void large_document_is_cloned_exported_and_imported() throws IOException {
         String content = "x".repeat(1_900_000);
         http.send("POST", CONFIG, "namespaceId=from&groupName=G&dataId=large&content=" + content);
-        String id = data("GET", CONFIG + "/list?namespaceId=from")
+        String id = sendAndGetData("GET", CONFIG + "/list?namespaceId=from")
                 .at("/pageItems/0/id")
                 .asText();
         http.send("POST", CONFIG + "/clone?namespaceId=to", "[{\"configId\":" + id + ",\"targetGroupName\":\"H\"}]");
@@ -140,7 +143,7 @@ class NacosAdminTest {
                 .isNotNull();
         String form = "--edge\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.zip\"\r\n\r\n"
                 + new String(zip, StandardCharsets.ISO_8859_1) + "\r\n--edge--\r\n";
-        Answer imported = http.send(
+        HttpResult imported = http.send(
                 "POST",
                 "/v3/console/cs/config/import?namespaceId=back",
                 form.getBytes(StandardCharsets.ISO_8859_1),
@@ -148,7 +151,7 @@ class NacosAdminTest {
                 "multipart/form-data; boundary=edge");
 
         assertThat(imported.body()).contains("\"code\":0", "\"succCount\":1");
-        assertThat(data("GET", CONFIG + "?namespaceId=back&groupName=H&dataId=large")
+        assertThat(sendAndGetData("GET", CONFIG + "?namespaceId=back&groupName=H&dataId=large")
                         .path("content")
                         .asText())
                 .hasSameSizeAs(content);
@@ -157,46 +160,48 @@ class NacosAdminTest {
     @Test
     void namespaces_are_validated_as_in_nacos() {
         String path = "/v3/admin/core/namespace";
-        data("POST", path + "?namespaceId=dev&namespaceName=Dev");
+        sendAndGetData("POST", path + "?namespaceId=dev&namespaceName=Dev");
         assertFails(400, 22002, "POST", path + "?namespaceId=dev&namespaceName=Other");
         assertFails(400, 22002, "POST", path + "?namespaceId=public&namespaceName=Other");
         assertFails(400, 22000, "POST", path + "?namespaceId=a/b&namespaceName=Other");
         assertFails(400, 22000, "PUT", path + "?namespaceId=dev&namespaceName=a*");
         assertFails(400, 10000, "POST", path + "?namespaceId=other");
-        data("PUT", path + "?namespaceId=other&namespaceName=Other");
+        sendAndGetData("PUT", path + "?namespaceId=other&namespaceName=Other");
         assertFails(404, 22001, "GET", path + "?namespaceId=other");
 
-        assertThat(data("GET", path + "/list").findValuesAsText("namespace"))
+        assertThat(sendAndGetData("GET", path + "/list").findValuesAsText("namespace"))
                 .startsWith("public")
                 .contains("dev");
-        assertThat(data("GET", path + "/check?namespaceId=dev").asInt()).isOne();
-        data("DELETE", path + "?namespaceId=dev");
-        assertThat(data("GET", "/v3/console/core/namespace/exist?customNamespaceId=dev")
+        assertThat(sendAndGetData("GET", path + "/check?namespaceId=dev").asInt())
+                .isOne();
+        sendAndGetData("DELETE", path + "?namespaceId=dev");
+        assertThat(sendAndGetData("GET", "/v3/console/core/namespace/exist?customNamespaceId=dev")
                         .asBoolean(true))
                 .isFalse();
     }
 
     @Test
     @Order(Order.DEFAULT + 1)
-    void a_user_made_through_nacos_sees_its_own_listeners_on_all_members() {
-        String[] root = Teams.enable(http).root();
-        data("POST", "/v1/auth/users?username=ann&password=ann", root);
+    void user_made_through_nacos_sees_its_own_listeners_on_all_members() {
+        String[] root = AuthFixture.enableAuth(http).rootHeader();
+        sendAndGetData("POST", "/v1/auth/users?username=ann&password=ann", root);
         assertFails(400, 20002, "POST", "/v3/auth/user?username=ann&password=other", root);
-        data("POST", "/v1/auth/roles?username=ann&role=shop", root);
-        data("POST", "/v3/auth/permission?role=shop&resource=shop:*:*&action=r", root);
+        sendAndGetData("POST", "/v1/auth/roles?username=ann&role=shop", root);
+        sendAndGetData("POST", "/v3/auth/permission?role=shop&resource=shop:*:*&action=r", root);
         assertFails(400, 20002, "POST", "/v3/auth/permission?role=shop&resource=shop:*:*&action=w", root);
         assertFails(400, 20002, "DELETE", "/v3/auth/user?username=root", root);
-        assertFails(403, 10001, "GET", "/v3/auth/user/list", Teams.as("ann"));
-        assertThat(data("GET", "/v3/auth/role/list", root).findValuesAsText("role"))
+        assertFails(403, 10001, "GET", "/v3/auth/user/list", AuthFixture.basicAuth("ann"));
+        assertThat(sendAndGetData("GET", "/v3/auth/role/list", root).findValuesAsText("role"))
                 .containsExactly("shop", "ROLE_ADMIN");
-        assertThat(data("GET", "/v3/auth/permission/list?role=shop", root).findValuesAsText("resource"))
+        assertThat(sendAndGetData("GET", "/v3/auth/permission/list?role=shop", root)
+                        .findValuesAsText("resource"))
                 .containsExactly("shop:*:*");
 
         HttpTester other = AdapterSupport.http(kv.members().get(1));
-        eventually(() -> assertThat(other.send("GET", "/v1/core/cluster/self", "", Teams.as("ann"))
+        eventually(() -> assertThat(other.send("GET", "/v1/core/cluster/self", "", AuthFixture.basicAuth("ann"))
                         .status())
                 .isEqualTo(200));
-        CompletableFuture<Answer> poll = CompletableFuture.supplyAsync(() -> other.send(
+        CompletableFuture<HttpResult> poll = CompletableFuture.supplyAsync(() -> other.send(
                 "POST",
                 "/v1/cs/configs/listener",
                 "Listening-Configs=a%02G%02%02shop%01b%02G%02%02bank%01",
@@ -205,29 +210,37 @@ class NacosAdminTest {
                 "Long-Pulling-Timeout",
                 "50000"));
         String byAddress = "/v3/admin/cs/listener?ip=127.0.0.1&all=true";
-        eventually(() ->
-                assertThat(data("GET", byAddress, root).path("listenersStatus")).hasSize(2));
-        assertThat(data("GET", byAddress, Teams.as("ann")).path("listenersStatus"))
+        eventually(() -> assertThat(sendAndGetData("GET", byAddress, root).path("listenersStatus"))
+                .hasSize(2));
+        assertThat(sendAndGetData("GET", byAddress, AuthFixture.basicAuth("ann"))
+                        .path("listenersStatus"))
                 .hasToString("{\"a+G+shop\":\"\"}");
-        assertThat(data("GET", byAddress + "&aggregation=false", root).path("listenersStatus"))
+        assertThat(sendAndGetData("GET", byAddress + "&aggregation=false", root).path("listenersStatus"))
                 .isEmpty();
-        assertThat(send("GET", "/v1/cs/configs/listener?dataId=a&group=G&tenant=shop", Teams.as("ann"))
+        assertThat(send("GET", "/v1/cs/configs/listener?dataId=a&group=G&tenant=shop", AuthFixture.basicAuth("ann"))
                         .body())
                 .contains("\"lisentersGroupkeyStatus\":{\"127.0.0.1\":\"\"}");
-        assertFails(403, 10001, "GET", CONFIG + "/listener?dataId=b&groupName=G&namespaceId=bank", Teams.as("ann"));
-        data("POST", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&content=1", root);
+        assertFails(
+                403,
+                10001,
+                "GET",
+                CONFIG + "/listener?dataId=b&groupName=G&namespaceId=bank",
+                AuthFixture.basicAuth("ann"));
+        sendAndGetData("POST", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&content=1", root);
         poll.join();
-        assertThat(data("GET", byAddress, root).path("listenersStatus")).isEmpty();
+        assertThat(sendAndGetData("GET", byAddress, root).path("listenersStatus"))
+                .isEmpty();
 
-        data("PUT", "/v3/auth/user?username=ann&newPassword=new", root);
+        sendAndGetData("PUT", "/v3/auth/user?username=ann&newPassword=new", root);
         assertThat(http.send("POST", "/v3/auth/user/login", "username=ann&password=new")
                         .status())
                 .isEqualTo(200);
-        data("DELETE", "/v3/auth/permission?role=shop&resource=shop:*:*&action=r", root);
+        sendAndGetData("DELETE", "/v3/auth/permission?role=shop&resource=shop:*:*&action=r", root);
         assertFails(403, 10001, "GET", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&username=ann&password=new");
-        data("DELETE", "/v1/auth/roles?role=shop", root);
-        data("DELETE", "/v1/auth/users?username=ann", root);
-        assertThat(data("GET", "/v3/auth/user/search?username=", root)).hasToString("[\"root\"]");
+        sendAndGetData("DELETE", "/v1/auth/roles?role=shop", root);
+        sendAndGetData("DELETE", "/v1/auth/users?username=ann", root);
+        assertThat(sendAndGetData("GET", "/v3/auth/user/search?username=", root))
+                .hasToString("[\"root\"]");
         http.send("POST", "/v3/auth/disable", "{}", root);
     }
 
@@ -240,19 +253,21 @@ class NacosAdminTest {
                 "/v3/console/health/readiness",
                 "/v3/admin/core/state/readiness");
         probes.forEach(path -> assertThat(send("GET", path).status()).as(path).isEqualTo(200));
-        assertThat(data("GET", "/v1/core/cluster/nodes").findValuesAsText("state"))
+        assertThat(sendAndGetData("GET", "/v1/core/cluster/nodes").findValuesAsText("state"))
                 .containsExactly("UP", "UP", "UP");
         assertFails(400, 23000, "GET", "/v2/core/cluster/node/list?state=asleep");
 
         kv.members().get(2).stop();
-        eventually(() -> assertThat(data("GET", "/v3/admin/core/cluster/node/list?state=down")
+        eventually(() -> assertThat(sendAndGetData("GET", "/v3/admin/core/cluster/node/list?state=down")
                         .findValuesAsText("address"))
                 .containsExactly(kv.members().get(2).endpoint().getAuthority()));
 
         kv.members().get(1).kill();
         eventually(() -> assertThat(send("GET", "/v1/cs/health").body()).startsWith("DOWN:"));
         probes.forEach(path -> assertThat(send("GET", path).status()).as(path).isEqualTo(503));
-        assertThat(data("GET", "/v2/core/cluster/node/self/health").asText()).isEqualTo("DOWN");
-        assertThat(data("GET", "/v3/console/health/liveness").asText()).isEqualTo("ok");
+        assertThat(sendAndGetData("GET", "/v2/core/cluster/node/self/health").asText())
+                .isEqualTo("DOWN");
+        assertThat(sendAndGetData("GET", "/v3/console/health/liveness").asText())
+                .isEqualTo("ok");
     }
 }

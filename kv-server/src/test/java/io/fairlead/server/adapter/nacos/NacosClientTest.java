@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @KvCluster(members = 3, options = "--election-timeout=1000")
 @ExtendWith(NacosClientSettings.class)
 class NacosClientTest {
-    private static Properties servers(EmbeddedKv kv) {
+    private static Properties clientProperties(EmbeddedKv kv) {
         Properties properties = new Properties();
         properties.put(
                 "serverAddr", kv.endpoints().stream().map(URI::getAuthority).collect(Collectors.joining(",")));
@@ -43,37 +43,37 @@ class NacosClientTest {
         return instances.stream().map(Instance::getIp).toList();
     }
 
-    private static <T> void awaitNext(BlockingQueue<T> queue, T wanted) throws InterruptedException {
+    private static <T> void awaitNext(BlockingQueue<T> queue, T expected) throws InterruptedException {
         T next = queue.poll(60, TimeUnit.SECONDS);
-        while (next != null && !next.equals(wanted)) {
+        while (next != null && !next.equals(expected)) {
             next = queue.poll(60, TimeUnit.SECONDS);
         }
-        assertThat(next).isEqualTo(wanted);
+        assertThat(next).isEqualTo(expected);
     }
 
     @Test
-    void a_service_stays_registered_when_the_leader_dies(EmbeddedKv kv) throws Exception {
-        NamingService provider = NacosFactory.createNamingService(servers(kv));
-        NamingService consumer = NacosFactory.createNamingService(servers(kv));
+    void service_stays_registered_when_the_leader_dies(EmbeddedKv kv) throws Exception {
+        NamingService provider = NacosFactory.createNamingService(clientProperties(kv));
+        NamingService consumer = NacosFactory.createNamingService(clientProperties(kv));
         try {
-            BlockingQueue<List<String>> told = new LinkedBlockingQueue<>();
+            BlockingQueue<List<String>> notifications = new LinkedBlockingQueue<>();
             eventually(() -> provider.registerInstance("orders", "10.0.0.1", 8080));
-            consumer.subscribe("orders", event -> told.add(hosts(((NamingEvent) event).getInstances())));
-            awaitNext(told, List.of("10.0.0.1"));
+            consumer.subscribe("orders", event -> notifications.add(hosts(((NamingEvent) event).getInstances())));
+            awaitNext(notifications, List.of("10.0.0.1"));
 
-            AdapterSupport.leader(kv).kill();
+            AdapterSupport.awaitLeader(kv).kill();
 
-            NamingService second = NacosFactory.createNamingService(servers(kv));
+            NamingService second = NacosFactory.createNamingService(clientProperties(kv));
             eventually(() -> second.registerInstance("orders", "10.0.0.2", 8080));
-            List<String> next = told.poll(60, TimeUnit.SECONDS);
+            List<String> next = notifications.poll(60, TimeUnit.SECONDS);
             while (next != null && next.size() < 2) {
                 assertThat(next).as("the first instance stays registered").contains("10.0.0.1");
-                next = told.poll(60, TimeUnit.SECONDS);
+                next = notifications.poll(60, TimeUnit.SECONDS);
             }
             assertThat(next).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
 
             second.shutDown();
-            awaitNext(told, List.of("10.0.0.1"));
+            awaitNext(notifications, List.of("10.0.0.1"));
         } finally {
             provider.shutDown();
             consumer.shutDown();
@@ -81,7 +81,7 @@ class NacosClientTest {
     }
 
     @Test
-    void an_instance_that_was_taken_offline_stays_offline_when_its_client_reconnects(EmbeddedKv kv) throws Exception {
+    void instance_that_was_taken_offline_stays_offline_when_its_client_reconnects(EmbeddedKv kv) throws Exception {
         EmbeddedMember home = kv.members().get(0);
         HttpTester http = AdapterSupport.http(kv.members().get(1));
         String instance = "/nacos/v1/ns/instance?serviceName=offline&ip=10.0.0.1&port=8080";
@@ -108,13 +108,13 @@ class NacosClientTest {
 
     @Test
     @Tag("extended")
-    void a_document_of_2_mib_works_through_every_api_while_etcd_keeps_its_limit(EmbeddedKv kv) throws Exception {
+    void document_of_2_mib_works_through_every_api_while_etcd_keeps_its_limit(EmbeddedKv kv) throws Exception {
         String value = "订\"".repeat(1 << 19);
         String path = "/config/v1/documents/large.yml";
         HttpTester first = AdapterSupport.http(kv.members().get(0));
         HttpTester second = AdapterSupport.http(kv.members().get(1));
         HttpTester third = AdapterSupport.http(kv.members().get(2));
-        ConfigService configs = NacosFactory.createConfigService(servers(kv));
+        ConfigService configs = NacosFactory.createConfigService(clientProperties(kv));
         try {
             assertThat(first.send("PUT", path, "a: " + value).status()).isEqualTo(200);
             assertThat(second.send("PUT", path + "/gray?label=x", "b: " + value).status())
@@ -148,23 +148,23 @@ class NacosClientTest {
     }
 
     @Test
-    void who_listens_to_a_document_has_what_was_published_last(EmbeddedKv kv) throws Exception {
-        ConfigService configs = NacosFactory.createConfigService(servers(kv));
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    void config_listener_receives_the_latest_content_after_failover(EmbeddedKv kv) throws Exception {
+        ConfigService configs = NacosFactory.createConfigService(clientProperties(kv));
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
         try {
             configs.addListener("app.yaml", "G", new AbstractListener() {
                 @Override
                 public void receiveConfigInfo(String content) {
-                    heard.add(content);
+                    received.add(content);
                 }
             });
             publish(configs, "a: 1");
-            awaitNext(heard, "a: 1");
+            awaitNext(received, "a: 1");
 
-            AdapterSupport.leader(kv).kill();
+            AdapterSupport.awaitLeader(kv).kill();
 
             publish(configs, "a: 2");
-            awaitNext(heard, "a: 2");
+            awaitNext(received, "a: 2");
             assertThat(configs.publishConfigCas("app.yaml", "G", "a: 3", "another", "yaml"))
                     .isFalse();
             assertThat(configs.getConfig("app.yaml", "G", 60_000)).isEqualTo("a: 2");

@@ -71,7 +71,7 @@ class NacosConnectionTest {
     }
 
     @Test
-    void a_request_that_does_not_fit_subscribes_to_nothing() {
+    void request_above_the_memory_limit_creates_no_subscriptions() {
         assertThatThrownBy(() -> subscribe(100_000, "a", "b", "c")).hasMessageContaining("subscription_memory_bytes");
         assertThat(running).isEmpty();
     }
@@ -81,7 +81,7 @@ class NacosConnectionTest {
     }
 
     @Test
-    void a_client_that_did_not_read_receives_only_the_latest_push() throws Exception {
+    void client_that_did_not_read_receives_only_the_latest_push() throws Exception {
         subscribe(1000, "a");
         stream.waitingBytes = Integer.MAX_VALUE;
         push(1);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.io.ByteArrayOutputStream;
@@ -29,16 +29,16 @@ class NacosHttpTest {
         http = AdapterSupport.http(kv.members().get(0));
     }
 
-    private Answer send(String method, String path, String form, String... headers) {
+    private HttpResult send(String method, String path, String form, String... headers) {
         return http.send(method, "/nacos/v1/" + path, form, headers);
     }
 
-    private JsonNode list(String query) {
+    private JsonNode listInstances(String query) {
         return send("GET", "ns/instance/list?serviceName=" + query, "").json();
     }
 
     @Test
-    void a_silent_instance_is_unhealthy_then_gone_and_comes_back_with_a_whole_beat() {
+    void instance_without_heartbeats_turns_unhealthy_expires_and_is_restored_by_a_full_beat() {
         String instance = "serviceName=G%40%40silent&ip=192.0.2.1&port=80";
         assertThat(send(
                                 "POST",
@@ -47,13 +47,13 @@ class NacosHttpTest {
                                         + "&metadata=preserved.heart.beat.timeout=1000,preserved.ip.delete.timeout=600000")
                         .body())
                 .isEqualTo("ok");
-        eventually(() -> assertThat(list("silent&groupName=G").findValuesAsText("healthy"))
+        eventually(() -> assertThat(listInstances("silent&groupName=G").findValuesAsText("healthy"))
                 .containsExactly("false"));
         send(
                 "POST",
                 "ns/instance",
                 instance + "&metadata=preserved.heart.beat.timeout=1000,preserved.ip.delete.timeout=3000");
-        eventually(() -> assertThat(list("G@@silent").path("hosts")).isEmpty());
+        eventually(() -> assertThat(listInstances("G@@silent").path("hosts")).isEmpty());
 
         assertThat(send("PUT", "ns/instance/beat?" + instance, "")
                         .json()
@@ -68,11 +68,11 @@ class NacosHttpTest {
                         .path("code")
                         .asInt())
                 .isEqualTo(10200);
-        assertThat(list("G@@silent").at("/hosts/0/weight").asInt()).isEqualTo(2);
+        assertThat(listInstances("G@@silent").at("/hosts/0/weight").asInt()).isEqualTo(2);
     }
 
     @Test
-    void below_the_threshold_all_instances_count_as_healthy() {
+    void all_instances_are_reported_healthy_below_the_protect_threshold() {
         send("POST", "ns/service", "serviceName=weak");
         String unprobed = "serviceName=weak&checkPort=80&useInstancePort4Check=true&healthChecker={\"type\":\"NONE\"}";
         send("PUT", "ns/cluster", unprobed + "&clusterName=EAST");
@@ -80,21 +80,24 @@ class NacosHttpTest {
         send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.1&port=80&ephemeral=false&clusterName=EAST");
         send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.2&port=80&ephemeral=false&namespaceId=public");
         send("PUT", "ns/health/instance", "serviceName=weak&ip=127.0.0.2&port=80&healthy=false");
-        assertThat(list("weak&healthyOnly=true").findValuesAsText("ip")).containsExactly("127.0.0.1");
-        assertThat(list("weak&clusters=DEFAULT").findValuesAsText("ip")).containsExactly("127.0.0.2");
+        assertThat(listInstances("weak&healthyOnly=true").findValuesAsText("ip"))
+                .containsExactly("127.0.0.1");
+        assertThat(listInstances("weak&clusters=DEFAULT").findValuesAsText("ip"))
+                .containsExactly("127.0.0.2");
 
         send("PUT", "ns/service", "serviceName=weak&protectThreshold=0.5");
 
-        assertThat(list("weak&healthyOnly=true").findValuesAsText("healthy")).containsExactly("true", "true");
+        assertThat(listInstances("weak&healthyOnly=true").findValuesAsText("healthy"))
+                .containsExactly("true", "true");
         assertThat(send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.3").body())
                 .isEqualTo("Param 'port' is required.");
     }
 
     @Test
-    void who_names_a_port_is_told_there_and_is_a_subscriber() throws IOException {
+    void query_with_a_udp_port_subscribes_to_pushes() throws IOException {
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             socket.setSoTimeout(60_000);
-            list("pushed&udpPort=" + socket.getLocalPort());
+            listInstances("pushed&udpPort=" + socket.getLocalPort());
             DatagramPacket packet = new DatagramPacket(new byte[2000], 2000);
             socket.receive(packet);
             AdapterSupport.register(http, "pushed", "a", "'host':'192.0.2.7'");
@@ -109,18 +112,18 @@ class NacosHttpTest {
     }
 
     @Test
-    void a_listener_waits_for_another_digest_and_is_told_its_own_spelling() {
+    void long_poll_returns_on_md5_change_and_echoes_the_requested_key() {
         send("POST", "cs/configs", "dataId=heard&group=G&content=1");
         String md5 = send("GET", "cs/configs?dataId=heard&group=G", "")
                 .headers()
                 .firstValue("Content-MD5")
                 .orElseThrow();
-        String has = "Listening-Configs=heard%02G%02" + md5 + "%02public%01&";
-        assertThat(send("POST", "cs/configs/listener", has, "Long-Pulling-Timeout", "600")
+        String listenerForm = "Listening-Configs=heard%02G%02" + md5 + "%02public%01&";
+        assertThat(send("POST", "cs/configs/listener", listenerForm, "Long-Pulling-Timeout", "600")
                         .body())
                 .isEmpty();
-        CompletableFuture<Answer> poll = CompletableFuture.supplyAsync(
-                () -> send("POST", "cs/configs/listener", has, "Long-Pulling-Timeout", "50000"));
+        CompletableFuture<HttpResult> poll = CompletableFuture.supplyAsync(
+                () -> send("POST", "cs/configs/listener", listenerForm, "Long-Pulling-Timeout", "50000"));
 
         assertThat(send("POST", "cs/configs", "dataId=heard&group=G&content=2", "casMd5", "another")
                         .body())
@@ -144,7 +147,7 @@ class NacosHttpTest {
     }
 
     @Test
-    void beta_and_tag_releases_reach_those_that_they_name() {
+    void beta_and_tag_releases_reach_only_matching_clients() {
         String document = "cs/configs?dataId=gray&group=G";
         send("POST", document, "content=all");
         send("POST", document, "content=beta", "betaIps", "192.0.2.1");
@@ -172,7 +175,7 @@ class NacosHttpTest {
     }
 
     @Test
-    void an_export_is_shown_before_it_is_imported() throws IOException {
+    void import_only_previews_unless_apply_is_set() throws IOException {
         byte[] export = zip(
                 "G/app",
                 "名: 1\r\n",

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.PutRequest;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.nacos.proto.Metadata;
 import io.fairlead.server.adapter.nacos.proto.Payload;
@@ -39,14 +39,14 @@ class NacosLimitsTest {
         put("@sys/limits/prefix/@sys/registry/instances/public/DEFAULT_GROUP/quota/", "keys=2");
         put("@sys/limits/prefix/@sys/config/quota/", "keys=5");
         put("@sys/limits/prefix/@sys/config/slow/", "requests=2");
-        AdapterSupport.enableUsers(http, "@sys/registry/instances/public/DEFAULT_GROUP/half/192.0.2.1");
+        AdapterSupport.enableAuthentication(http, "@sys/registry/instances/public/DEFAULT_GROUP/half/192.0.2.1");
         token = send("POST", "auth/login", "username=root&password=root", "")
                 .json()
                 .path("accessToken")
                 .asText();
         stream = member.stream(
                 "BiRequestStream/requestBiStream", Payload.getDefaultInstance(), Payload.getDefaultInstance());
-        stream.send(payload("ConnectionSetupRequest", "", "{\"abilityTable\":{}}"));
+        stream.send(buildPayload("ConnectionSetupRequest", "", "{\"abilityTable\":{}}"));
         stream.next();
     }
 
@@ -64,7 +64,7 @@ class NacosLimitsTest {
                         .build());
     }
 
-    private static Answer send(String method, String path, String form, String accessToken) {
+    private static HttpResult send(String method, String path, String form, String accessToken) {
         return http.send(
                 method,
                 "/nacos/v1/" + path,
@@ -75,7 +75,7 @@ class NacosLimitsTest {
                 "application/x-www-form-urlencoded");
     }
 
-    private static Payload payload(String type, String accessToken, String json) {
+    private static Payload buildPayload(String type, String accessToken, String json) {
         Payload.Builder payload =
                 Payload.newBuilder().setMetadata(Metadata.newBuilder().setType(type));
         if (!accessToken.isEmpty()) {
@@ -87,12 +87,12 @@ class NacosLimitsTest {
 
     private static JsonNode call(String type, String accessToken, String json) {
         Payload response =
-                member.call("Request/request", payload(type, accessToken, json), Payload.getDefaultInstance());
+                member.call("Request/request", buildPayload(type, accessToken, json), Payload.getDefaultInstance());
         return NacosGrpcRequest.of(Caller.SERVER, response).json();
     }
 
     @Test
-    void a_payload_is_parsed_only_after_authentication() {
+    void payload_is_parsed_only_after_authentication() {
         String deep = "[".repeat(100_000);
         assertThat(call("ServiceListRequest", "", deep).path("errorCode").asInt())
                 .isEqualTo(403);
@@ -127,14 +127,14 @@ class NacosLimitsTest {
     }
 
     @Test
-    void a_malformed_login_is_rejected_without_quoting_it() {
-        Answer answer = send("POST", "auth/login", "username=root&password=se%qzret", "");
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.body()).doesNotContain("qz");
+    void malformed_login_is_rejected_without_quoting_it() {
+        HttpResult response = send("POST", "auth/login", "username=root&password=se%qzret", "");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).doesNotContain("qz");
     }
 
     @Test
-    void a_batch_with_a_refused_instance_registers_none() {
+    void batch_with_a_refused_instance_registers_none() {
         String app = send("POST", "auth/login", "username=app&password=app", "")
                 .json()
                 .path("accessToken")
@@ -156,19 +156,19 @@ class NacosLimitsTest {
     }
 
     @Test
-    void a_refused_batch_does_not_update_its_existing_instances() {
+    void refused_batch_does_not_update_its_existing_instances() {
         String batch = "{\"serviceName\":\"quota\",\"instances\":[{\"ip\":\"192.0.2.1\",\"weight\":%d}%s]}";
         call("BatchInstanceRequest", token, batch.formatted(1, ""));
         long revision = member.replica().revision();
 
-        JsonNode refused = call(
+        JsonNode rejected = call(
                 "BatchInstanceRequest", token, batch.formatted(7, ",{\"ip\":\"192.0.2.2\"},{\"ip\":\"192.0.2.3\"}"));
 
-        assertThat(refused.path("message").asText()).contains("2 keys below");
+        assertThat(rejected.path("message").asText()).contains("2 keys below");
         assertThat(member.replica().revision()).isEqualTo(revision);
     }
 
-    private static Answer importThreeBatches(String namespace) throws IOException {
+    private static HttpResult importThreeBatches(String namespace) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(archive)) {
             for (int i = 0; i < 3; i++) {
@@ -181,7 +181,7 @@ class NacosLimitsTest {
     }
 
     @Test
-    void an_import_above_a_quota_writes_nothing() throws IOException {
+    void import_above_a_quota_writes_nothing() throws IOException {
         long revision = member.replica().revision();
 
         assertThat(importThreeBatches("quota").body()).contains("5 keys below");
@@ -189,7 +189,7 @@ class NacosLimitsTest {
     }
 
     @Test
-    void a_rate_limit_does_not_stop_an_import_halfway() throws IOException {
+    void rate_limit_does_not_stop_an_import_halfway() throws IOException {
         assertThat(importThreeBatches("slow").body()).contains("3 new", "Imported");
     }
 
@@ -209,7 +209,7 @@ class NacosLimitsTest {
     }
 
     @Test
-    void a_large_service_is_listed_completely_over_grpc_and_http() {
+    void large_service_is_listed_completely_over_grpc_and_http() {
         String instances = IntStream.range(0, 80)
                 .mapToObj(port -> "{\"ip\":\"192.0.2.1\",\"port\":" + port + ",\"metadata\":{\"a\":\""
                         + "x".repeat(4000) + "\"}}")
@@ -226,7 +226,7 @@ class NacosLimitsTest {
     }
 
     @Test
-    void a_search_returns_a_page_of_large_documents() {
+    void search_returns_a_page_of_large_documents() {
         for (int i = 0; i < 6; i++) {
             send("POST", "cs/configs", "tenant=found&dataId=d" + i + "&content=" + "x".repeat(40_000), token);
         }
@@ -255,9 +255,9 @@ class NacosLimitsTest {
     }
 
     @Test
-    void a_long_field_is_rejected_with_the_name_of_the_limit() {
-        Answer answer = send("GET", "ns/instance/list?serviceName=a&clusters=" + "x".repeat(5000), "", token);
-        assertThat(answer.status()).isEqualTo(413);
-        assertThat(answer.body()).contains("nacos_field_characters");
+    void long_field_is_rejected_with_the_name_of_the_limit() {
+        HttpResult response = send("GET", "ns/instance/list?serviceName=a&clusters=" + "x".repeat(5000), "", token);
+        assertThat(response.status()).isEqualTo(413);
+        assertThat(response.body()).contains("nacos_field_characters");
     }
 }

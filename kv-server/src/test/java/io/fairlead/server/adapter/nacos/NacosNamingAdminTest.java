@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,35 +46,35 @@ class NacosNamingAdminTest {
         member.close();
     }
 
-    private static Answer send(String method, String path) {
+    private static HttpResult send(String method, String path) {
         return http.send(method, "/nacos/" + path);
     }
 
-    private static Answer ok(String method, String path) {
-        Answer answer = send(method, path);
-        assertThat(answer.status()).as(path + ": " + answer.body()).isEqualTo(200);
-        return answer;
+    private static HttpResult sendExpectingOk(String method, String path) {
+        HttpResult response = send(method, path);
+        assertThat(response.status()).as(path + ": " + response.body()).isEqualTo(200);
+        return response;
     }
 
-    private static JsonNode data(String path) {
-        return ok("GET", path).json().get("data");
+    private static JsonNode getData(String path) {
+        return sendExpectingOk("GET", path).json().get("data");
     }
 
-    private static String error(String method, String path) {
-        Answer answer = send(method, path);
-        return answer.status() + " " + answer.json().get("code");
+    private static String sendAndGetError(String method, String path) {
+        HttpResult response = send(method, path);
+        return response.status() + " " + response.json().get("code");
     }
 
-    private static String json(String text) {
+    private static String urlEncodeJson(String text) {
         return URLEncoder.encode(text.replace('\'', '"'), UTF_8);
     }
 
-    private static String cluster(String service, String checker) {
+    private static String clusterUpdatePath(String service, String checker) {
         return V3 + "cluster?clusterName=DEFAULT&checkPort=80&useInstancePort4Check=true&serviceName=" + service
-                + "&healthChecker=" + json(checker);
+                + "&healthChecker=" + urlEncodeJson(checker);
     }
 
-    private static String outputOf(String service) {
+    private static String checkOutputOf(String service) {
         return http.send("GET", "/registry/v1/services/" + service)
                 .json()
                 .at("/instances/0/checks/0/output")
@@ -82,84 +82,90 @@ class NacosNamingAdminTest {
     }
 
     @Test
-    void a_service_is_created_once_and_listed_without_instances() {
+    void service_is_created_once_and_listed_without_instances() {
         String service = "service?namespaceId=life&groupName=G&serviceName=Pay";
-        assertThat(error("PUT", V3 + service)).isEqualTo("400 21008");
-        ok("POST", V3 + service + "&protectThreshold=0.5&metadata=a=1");
-        assertThat(error("POST", "v2/ns/" + service)).isEqualTo("400 21007");
-        assertThat(error("PUT", V3 + service + "&selector=" + json("{'type':'label'}")))
+        assertThat(sendAndGetError("PUT", V3 + service)).isEqualTo("400 21008");
+        sendExpectingOk("POST", V3 + service + "&protectThreshold=0.5&metadata=a=1");
+        assertThat(sendAndGetError("POST", "v2/ns/" + service)).isEqualTo("400 21007");
+        assertThat(sendAndGetError("PUT", V3 + service + "&selector=" + urlEncodeJson("{'type':'label'}")))
                 .isEqualTo("400 21006");
-        assertThat(data("v2/ns/" + service).toString()).contains("\"serviceName\":\"Pay\"", "clusterMap", "0.5");
+        assertThat(getData("v2/ns/" + service).toString()).contains("\"serviceName\":\"Pay\"", "clusterMap", "0.5");
 
         String list = V3 + "service/list?namespaceId=life&serviceNameParam=";
-        assertThat(data(list + "P.y").findValuesAsText("name")).containsExactly("Pay");
-        assertThat(data(list + "&ignoreEmptyService=true").get("totalCount").asInt())
+        assertThat(getData(list + "P.y").findValuesAsText("name")).containsExactly("Pay");
+        assertThat(getData(list + "&ignoreEmptyService=true").get("totalCount").asInt())
                 .isZero();
-        assertThat(error("GET", list + "(")).isEqualTo("400 20002");
+        assertThat(sendAndGetError("GET", list + "(")).isEqualTo("400 20002");
 
         String instance = V3 + "instance?namespaceId=life&groupName=G&serviceName=Pay&ip=127.0.0.1&port=80";
-        assertThat(error("POST", instance + "&weight=10001")).isEqualTo("400 21001");
-        ok("POST", instance + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000");
-        assertThat(ok("GET", "v1/ns/catalog/services?namespaceId=life&withInstances=true")
+        assertThat(sendAndGetError("POST", instance + "&weight=10001")).isEqualTo("400 21001");
+        sendExpectingOk(
+                "POST", instance + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000");
+        assertThat(sendExpectingOk("GET", "v1/ns/catalog/services?namespaceId=life&withInstances=true")
                         .json()
                         .at("/0/clusterMap/DEFAULT/hosts/0/valid")
                         .asBoolean())
                 .isTrue();
-        assertThat(error("DELETE", V3 + service)).isEqualTo("400 21009");
-        ok("DELETE", instance);
-        ok("DELETE", V3 + service);
-        assertThat(error("GET", V3 + service)).isEqualTo("400 21008");
-        assertThat(error("DELETE", V3 + "service?serviceName=never")).isEqualTo("400 21008");
+        assertThat(sendAndGetError("DELETE", V3 + service)).isEqualTo("400 21009");
+        sendExpectingOk("DELETE", instance);
+        sendExpectingOk("DELETE", V3 + service);
+        assertThat(sendAndGetError("GET", V3 + service)).isEqualTo("400 21008");
+        assertThat(sendAndGetError("DELETE", V3 + "service?serviceName=never")).isEqualTo("400 21008");
     }
 
     @Test
-    void metadata_updates_are_laid_over_what_the_instance_reports() {
+    void metadata_updates_are_merged_with_the_registered_metadata() {
         String instance = "instance?serviceName=labels&ip=127.0.0.1&port=";
         String batch = "instance/metadata/batch?serviceName=labels&metadata=";
-        ok("POST", "v1/ns/" + instance + "1&metadata=own=1");
-        ok("POST", "v1/ns/" + instance + "2");
-        ok("PUT", "v1/ns/" + instance + "1&metadata=put=1");
-        assertThat(ok("PUT", "v1/ns/" + batch + "all=1").json().get("updated")).hasSize(2);
-        assertThat(data(V3 + instance + 1).get("metadata")).hasToString("{\"all\":\"1\",\"own\":\"1\",\"put\":\"1\"}");
+        sendExpectingOk("POST", "v1/ns/" + instance + "1&metadata=own=1");
+        sendExpectingOk("POST", "v1/ns/" + instance + "2");
+        sendExpectingOk("PUT", "v1/ns/" + instance + "1&metadata=put=1");
+        assertThat(sendExpectingOk("PUT", "v1/ns/" + batch + "all=1").json().get("updated"))
+                .hasSize(2);
+        assertThat(getData(V3 + instance + 1).get("metadata"))
+                .hasToString("{\"all\":\"1\",\"own\":\"1\",\"put\":\"1\"}");
 
-        String first = "&instances=" + json("[{'ip':'127.0.0.1','port':1},{'ip':'127.0.0.1','port':9}]");
-        assertThat(ok("DELETE", V3 + batch + "all=,own=" + first).json().at("/data/updated"))
+        String first = "&instances=" + urlEncodeJson("[{'ip':'127.0.0.1','port':1},{'ip':'127.0.0.1','port':9}]");
+        assertThat(sendExpectingOk("DELETE", V3 + batch + "all=,own=" + first)
+                        .json()
+                        .at("/data/updated"))
                 .hasToString("[\"127.0.0.1:1:unknown:DEFAULT:ephemeral\"]");
-        assertThat(error("PUT", V3 + batch + "bad=1&instances=x")).isEqualTo("400 20002");
-        assertThat(data(V3 + instance + 1).get("metadata")).hasToString("{\"own\":\"1\",\"put\":\"1\"}");
-        assertThat(data(V3 + instance + 2).get("metadata")).hasToString("{\"all\":\"1\"}");
+        assertThat(sendAndGetError("PUT", V3 + batch + "bad=1&instances=x")).isEqualTo("400 20002");
+        assertThat(getData(V3 + instance + 1).get("metadata")).hasToString("{\"own\":\"1\",\"put\":\"1\"}");
+        assertThat(getData(V3 + instance + 2).get("metadata")).hasToString("{\"all\":\"1\"}");
     }
 
     @Test
-    void a_persistent_instance_is_probed_until_its_cluster_has_no_checker() throws IOException {
+    void persistent_instance_is_probed_until_its_cluster_has_no_checker() throws IOException {
         String address = "?serviceName=db&ephemeral=false&ip=127.0.0.1&port=" + FreePort.next();
-        ok("POST", "v1/ns/instance" + address);
-        eventually(
-                () -> assertThat(data(V3 + "instance" + address).get("healthy").asBoolean())
-                        .isFalse());
+        sendExpectingOk("POST", "v1/ns/instance" + address);
+        eventually(() -> assertThat(
+                        getData(V3 + "instance" + address).get("healthy").asBoolean())
+                .isFalse());
         for (boolean isHealthy : List.of(true, false, true)) {
-            ok("PUT", "v1/ns/health/instance" + address + "&healthy=" + isHealthy);
-            assertThat(data(V3 + "instance" + address).get("healthy").asBoolean())
+            sendExpectingOk("PUT", "v1/ns/health/instance" + address + "&healthy=" + isHealthy);
+            assertThat(getData(V3 + "instance" + address).get("healthy").asBoolean())
                     .isEqualTo(isHealthy);
         }
-        ok("PUT", cluster("db", "{'type':'TCP'}"));
+        sendExpectingOk("PUT", clusterUpdatePath("db", "{'type':'TCP'}"));
         assertThat(send("PUT", "v1/ns/health/instance" + address + "&healthy=true")
                         .body())
                 .startsWith("health check is still working");
-        assertThat(send("PUT", cluster("db", "{'type':'MYSQL'}")).body()).contains("'MYSQL' is not supported");
+        assertThat(send("PUT", clusterUpdatePath("db", "{'type':'MYSQL'}")).body())
+                .contains("'MYSQL' is not supported");
 
-        ok("PUT", cluster("db", "{'type':'NONE'}"));
-        ok("PUT", V3 + "service?serviceName=db&metadata=a=1");
-        ok("POST", "v1/ns/instance" + address);
+        sendExpectingOk("PUT", clusterUpdatePath("db", "{'type':'NONE'}"));
+        sendExpectingOk("PUT", V3 + "service?serviceName=db&metadata=a=1");
+        sendExpectingOk("POST", "v1/ns/instance" + address);
         for (boolean isHealthy : List.of(true, false)) {
-            ok("PUT", V3 + "health/instance" + address + "&healthy=" + isHealthy);
-            assertThat(data(V3 + "instance" + address).get("healthy").asBoolean())
+            sendExpectingOk("PUT", V3 + "health/instance" + address + "&healthy=" + isHealthy);
+            assertThat(getData(V3 + "instance" + address).get("healthy").asBoolean())
                     .isEqualTo(isHealthy);
         }
     }
 
     @Test
-    void a_probe_sends_the_headers_and_decides_the_health() throws IOException {
+    void probe_sends_the_headers_and_decides_the_health() throws IOException {
         HttpServer target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         target.createContext("/up", exchange -> {
             exchange.sendResponseHeaders(
@@ -170,17 +176,18 @@ class NacosNamingAdminTest {
         try {
             String instance = V3 + "instance?serviceName=web&ephemeral=false&healthy=false&ip=127.0.0.1&port="
                     + target.getAddress().getPort();
-            ok("POST", instance);
-            eventually(
-                    () -> assertThat(data(instance).get("healthy").asBoolean()).isTrue());
+            sendExpectingOk("POST", instance);
+            eventually(() ->
+                    assertThat(getData(instance).get("healthy").asBoolean()).isTrue());
 
-            ok("PUT", cluster("web", "{'type':'HTTP','path':'/up'}"));
-            eventually(() -> assertThat(outputOf("web")).contains("403"));
-            ok("PUT", cluster("web", "{'type':'HTTP','path':'/up?x','headers':'Key: secret|Other:1'}"));
-            eventually(() -> assertThat(outputOf("web")).contains("200"));
+            sendExpectingOk("PUT", clusterUpdatePath("web", "{'type':'HTTP','path':'/up'}"));
+            eventually(() -> assertThat(checkOutputOf("web")).contains("403"));
+            sendExpectingOk(
+                    "PUT", clusterUpdatePath("web", "{'type':'HTTP','path':'/up?x','headers':'Key: secret|Other:1'}"));
+            eventually(() -> assertThat(checkOutputOf("web")).contains("200"));
 
             long revision = revisionOf("web");
-            ok("POST", instance.replace("&healthy=false", ""));
+            sendExpectingOk("POST", instance.replace("&healthy=false", ""));
             assertThat(revisionOf("web")).isEqualTo(revision);
             assertThat(http.send("GET", "/registry/v1/services/web").body()).doesNotContain("secret");
         } finally {
@@ -196,12 +203,13 @@ class NacosNamingAdminTest {
     }
 
     @Test
-    void the_routes_of_versions_1_and_2_that_scripts_use_respond() {
+    void routes_of_versions_1_and_2_that_scripts_use_respond() {
         String instance = "?serviceName=script&ip=127.0.0.1&port=1";
-        ok("POST", "v2/ns/instance" + instance);
-        ok("POST", "v1/cs/configs?tenant=script&group=G&dataId=listed&content=1");
+        sendExpectingOk("POST", "v2/ns/instance" + instance);
+        sendExpectingOk("POST", "v1/cs/configs?tenant=script&group=G&dataId=listed&content=1");
 
-        assertThat(ok("PUT", "v2/ns/instance/beat" + instance).body()).contains("\"code\":10200");
+        assertThat(sendExpectingOk("PUT", "v2/ns/instance/beat" + instance).body())
+                .contains("\"code\":10200");
         Map.of(
                         "v1/ns/catalog/service?serviceName=script", "\"healthChecker\":{\"type\":\"TCP\"}",
                         "v1/ns/operator/switches", "\"healthCheckEnabled\":true",
@@ -211,27 +219,31 @@ class NacosNamingAdminTest {
                         "v2/console/namespace?namespaceId=script", "\"configCount\":1",
                         "v2/core/cluster/node/self", "\"state\":\"UP\"")
                 .forEach((path, part) ->
-                        assertThat(ok("GET", path).body()).as(path).contains(part));
+                        assertThat(sendExpectingOk("GET", path).body()).as(path).contains(part));
     }
 
     @Test
-    void a_namespace_needs_an_id_or_a_name() {
+    void namespace_needs_an_id_or_a_name() {
         assertThat(send("POST", "v1/console/namespaces").status()).isEqualTo(400);
-        assertThat(ok("POST", "v1/console/namespaces?namespaceName=Generated").body())
+        assertThat(sendExpectingOk("POST", "v1/console/namespaces?namespaceName=Generated")
+                        .body())
                 .isEqualTo("true");
     }
 
     @Test
-    void a_switch_cannot_be_changed_and_says_so() {
-        assertThat(data(V3 + "ops/switches").get("healthCheckEnabled").asBoolean())
+    void changing_a_nacos_switch_is_rejected_as_unsupported() {
+        assertThat(getData(V3 + "ops/switches").get("healthCheckEnabled").asBoolean())
                 .isTrue();
-        assertThat(error("PUT", V3 + "ops/switches?entry=healthCheckEnabled&value=false"))
+        assertThat(sendAndGetError("PUT", V3 + "ops/switches?entry=healthCheckEnabled&value=false"))
                 .isEqualTo("501 40001");
-        assertThat(error("PUT", V3 + "ops/log?logName=other&logLevel=INFO")).isEqualTo("400 20002");
-        assertThat(ok("GET", "v1/ns/operator/metrics?onlyStatus=false").body()).contains("UP", "clientCount");
+        assertThat(sendAndGetError("PUT", V3 + "ops/log?logName=other&logLevel=INFO"))
+                .isEqualTo("400 20002");
+        assertThat(sendExpectingOk("GET", "v1/ns/operator/metrics?onlyStatus=false")
+                        .body())
+                .contains("UP", "clientCount");
     }
 
-    private static Instance instance(String protocol) {
+    private static Instance newInstance(String protocol) {
         Instance instance = new Instance();
         instance.setIp("127.0.0.1");
         instance.setPort(20880);
@@ -240,8 +252,10 @@ class NacosNamingAdminTest {
         return instance;
     }
 
-    private static List<String> idsOf(String service) {
-        return ok("GET", "v1/ns/instance/list?serviceName=" + service).json().findValuesAsText("instanceId");
+    private static List<String> instanceIdsOf(String service) {
+        return sendExpectingOk("GET", "v1/ns/instance/list?serviceName=" + service)
+                .json()
+                .findValuesAsText("instanceId");
     }
 
     @Test
@@ -249,35 +263,35 @@ class NacosNamingAdminTest {
         NamingService older = NacosFactory.createNamingService("127.0.0.1:" + member.port());
         NamingService newer = NacosFactory.createNamingService("127.0.0.1:" + member.port());
         try {
-            older.batchRegisterInstance("batch", "DEFAULT_GROUP", List.of(instance("dubbo"), instance("tri")));
-            assertThat(idsOf("batch")).containsExactly("id-dubbo", "id-tri");
-            ok("PUT", "v1/ns/instance?serviceName=batch&ip=127.0.0.1&port=20880&enabled=false");
-            assertThat(idsOf("batch")).isEmpty();
+            older.batchRegisterInstance("batch", "DEFAULT_GROUP", List.of(newInstance("dubbo"), newInstance("tri")));
+            assertThat(instanceIdsOf("batch")).containsExactly("id-dubbo", "id-tri");
+            sendExpectingOk("PUT", "v1/ns/instance?serviceName=batch&ip=127.0.0.1&port=20880&enabled=false");
+            assertThat(instanceIdsOf("batch")).isEmpty();
 
-            older.registerInstance("shared", instance("older"));
-            newer.registerInstance("shared", instance("newer"));
-            newer.deregisterInstance("shared", instance("newer"));
-            assertThat(idsOf("shared")).containsExactly("id-older");
-            newer.registerInstance("shared", instance("newer"));
-            older.deregisterInstance("shared", instance("older"));
-            assertThat(idsOf("shared")).containsExactly("id-newer");
+            older.registerInstance("shared", newInstance("older"));
+            newer.registerInstance("shared", newInstance("newer"));
+            newer.deregisterInstance("shared", newInstance("newer"));
+            assertThat(instanceIdsOf("shared")).containsExactly("id-older");
+            newer.registerInstance("shared", newInstance("newer"));
+            older.deregisterInstance("shared", newInstance("older"));
+            assertThat(instanceIdsOf("shared")).containsExactly("id-newer");
 
             newer.getAllInstances("batch");
-            String id = data(V3 + "client/service/publisher/list?serviceName=shared")
+            String id = getData(V3 + "client/service/publisher/list?serviceName=shared")
                     .at("/0/clientId")
                     .asText();
-            assertThat(data("v2/ns/client/list").toString()).contains(id);
-            assertThat(data(V3 + "client?clientId=" + id).get("version").asText())
+            assertThat(getData("v2/ns/client/list").toString()).contains(id);
+            assertThat(getData(V3 + "client?clientId=" + id).get("version").asText())
                     .startsWith("Nacos-Java-Client");
-            assertThat(data(V3 + "client/subscribe/list?clientId=" + id).findValuesAsText("serviceName"))
+            assertThat(getData(V3 + "client/subscribe/list?clientId=" + id).findValuesAsText("serviceName"))
                     .containsExactly("batch");
-            assertThat(data(V3 + "service/subscribers?serviceName=batch")
+            assertThat(getData(V3 + "service/subscribers?serviceName=batch")
                             .get("totalCount")
                             .asInt())
                     .isEqualTo(1);
 
-            newer.deregisterInstance("shared", instance("newer"));
-            assertThat(idsOf("shared")).isEmpty();
+            newer.deregisterInstance("shared", newInstance("newer"));
+            assertThat(instanceIdsOf("shared")).isEmpty();
         } finally {
             older.shutDown();
             newer.shutDown();
@@ -286,7 +300,7 @@ class NacosNamingAdminTest {
 
     @Test
     @SuppressWarnings("deprecation") // Applications still use NamingMaintainService.
-    void the_maintain_service_of_the_java_client_works() throws Exception {
+    void maintain_service_of_the_java_client_works() throws Exception {
         NamingMaintainService admin = NacosFactory.createMaintainService("127.0.0.1:" + member.port());
         try {
             admin.createService("kept", "G", 0.25f);
@@ -295,10 +309,10 @@ class NacosNamingAdminTest {
             assertThat(admin.queryService("kept", "G").getMetadata()).containsEntry("a", "1");
 
             String instance = V3 + "instance?groupName=G&serviceName=kept&ip=127.0.0.1&port=20880";
-            ok("POST", instance + "&metadata=own=1");
-            admin.updateInstance("kept", "G", instance("tri"));
-            assertThat(data(instance).get("metadata")).hasToString("{\"own\":\"1\",\"protocol\":\"tri\"}");
-            ok("DELETE", instance);
+            sendExpectingOk("POST", instance + "&metadata=own=1");
+            admin.updateInstance("kept", "G", newInstance("tri"));
+            assertThat(getData(instance).get("metadata")).hasToString("{\"own\":\"1\",\"protocol\":\"tri\"}");
+            sendExpectingOk("DELETE", instance);
             assertThat(admin.deleteService("kept", "G")).isTrue();
         } finally {
             admin.shutDown();

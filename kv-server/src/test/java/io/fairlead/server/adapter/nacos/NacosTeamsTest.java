@@ -13,10 +13,10 @@ import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.Calls;
+import io.fairlead.server.AuthFixture;
+import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.Teams;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.replica.Caller;
@@ -47,7 +47,7 @@ class NacosTeamsTest {
 
     private static TestMember member;
     private static HttpTester http;
-    private static Teams teams;
+    private static AuthFixture teams;
     private static String a;
     private static String b;
     private static String reader;
@@ -57,11 +57,13 @@ class NacosTeamsTest {
     static void start() throws IOException {
         member = new TestMember("--bcrypt-cost=4");
         http = new HttpTester(member.port());
-        teams = Teams.enable(http).role("open", "read service open").anonymous("nacos", "open");
-        a = user("a", "write service a-*");
-        b = user("b", "write document b.txt");
-        reader = user("reader", "read namespace public");
-        root = teams.token("admin", "root");
+        teams = AuthFixture.enableAuth(http)
+                .addRole("open", "read service open")
+                .setAnonymousRole("nacos", "open");
+        a = addUserWithToken("a", "write service a-*");
+        b = addUserWithToken("b", "write document b.txt");
+        reader = addUserWithToken("reader", "read namespace public");
+        root = teams.createToken("admin", "root");
     }
 
     @AfterAll
@@ -70,22 +72,22 @@ class NacosTeamsTest {
     }
 
     /** Adds a user, and returns an API token for it. */
-    private static String user(String name, String... grants) {
-        return teams.user(name, grants).token(name, name);
+    private static String addUserWithToken(String name, String... grants) {
+        return teams.addUser(name, grants).createToken(name, name);
     }
 
-    private static Answer send(String token, String method, String path) {
+    private static HttpResult send(String token, String method, String path) {
         return http.send(method, "/nacos/v1/" + path, "", "accessToken", token);
     }
 
-    private static String ok(String token, String method, String path) {
-        Answer answer = send(token, method, path);
-        assertThat(answer.status()).as(path + ": " + answer.body()).isEqualTo(200);
-        return answer.body();
+    private static String sendExpectingOk(String token, String method, String path) {
+        HttpResult response = send(token, method, path);
+        assertThat(response.status()).as(path + ": " + response.body()).isEqualTo(200);
+        return response.body();
     }
 
     private static void register(String service, String ip) {
-        ok(
+        sendExpectingOk(
                 root,
                 "POST",
                 "ns/instance?port=80&serviceName=" + service + "&ip=" + ip
@@ -93,16 +95,16 @@ class NacosTeamsTest {
     }
 
     private static void publish(String document, String content) {
-        ok(root, "POST", "cs/configs?dataId=" + document + "&content=" + content);
+        sendExpectingOk(root, "POST", "cs/configs?dataId=" + document + "&content=" + content);
     }
 
     private static String instancesOf(String service) {
-        return ok(root, "GET", "ns/instance/list?serviceName=" + service);
+        return sendExpectingOk(root, "GET", "ns/instance/list?serviceName=" + service);
     }
 
     /** A Nacos gRPC connection on which each request can use a different token. */
     private static final class Connection implements AutoCloseable {
-        private final Calls calls;
+        private final GrpcTestClient calls;
         private final TestMember.Stream<Payload, Payload> pushes;
 
         Connection() throws InterruptedException {
@@ -110,13 +112,13 @@ class NacosTeamsTest {
         }
 
         Connection(TestMember server) throws InterruptedException {
-            calls = new Calls(server.port());
+            calls = new GrpcTestClient(server.port());
             pushes = calls.open("BiRequestStream/requestBiStream", EMPTY, EMPTY);
-            pushes.send(payload("ConnectionSetup", "", "{'abilityTable':{}}"));
+            pushes.send(buildPayload("ConnectionSetup", "", "{'abilityTable':{}}"));
             pushes.next();
         }
 
-        private static Payload payload(String type, String token, String json) {
+        private static Payload buildPayload(String type, String token, String json) {
             Payload.Builder payload = Payload.newBuilder();
             payload.getMetadataBuilder().setType(type + "Request").putHeaders("accessToken", token);
             payload.getBodyBuilder().setValue(TestMember.utf8(json.replace('\'', '"')));
@@ -124,7 +126,7 @@ class NacosTeamsTest {
         }
 
         JsonNode call(String token, String type, String json) {
-            return call(payload(type, token, json));
+            return call(buildPayload(type, token, json));
         }
 
         private JsonNode call(Payload request) {
@@ -134,17 +136,17 @@ class NacosTeamsTest {
 
         /** Queries a service with a user name and password, and returns the error code. */
         int queryWithPassword(String user, String password, String service) {
-            Payload.Builder request = payload("ServiceQuery", "", "{'serviceName':'" + service + "'}").toBuilder();
+            Payload.Builder request = buildPayload("ServiceQuery", "", "{'serviceName':'" + service + "'}").toBuilder();
             request.getMetadataBuilder().putHeaders("username", user).putHeaders("password", password);
             return call(request.build()).path("errorCode").asInt();
         }
 
-        int errorOf(String token, String type, String json) {
+        int callAndGetErrorCode(String token, String type, String json) {
             return call(token, type, json).path("errorCode").asInt();
         }
 
         /** Reads server pushes until one contains {@code text}, and returns them concatenated. */
-        String pushesUntil(String text) throws InterruptedException {
+        String readPushesUntil(String text) throws InterruptedException {
             StringBuilder all = new StringBuilder();
             while (all.indexOf(text) < 0) {
                 Payload push = pushes.next();
@@ -161,11 +163,11 @@ class NacosTeamsTest {
         }
     }
 
-    private static String listenTo(String... documents) {
+    private static String listenRequest(String... documents) {
         return "{'configListenContexts':[{'dataId':'" + String.join("'},{'dataId':'", documents) + "'}]}";
     }
 
-    private static Answer poll(String token, int millis, String... documents) {
+    private static HttpResult poll(String token, int millis, String... documents) {
         String lines = String.join("%02DEFAULT_GROUP%02%01", documents) + "%02DEFAULT_GROUP%02%01";
         return http.send(
                 "POST",
@@ -191,7 +193,7 @@ class NacosTeamsTest {
             for (String other : List.of(b, reader, "")) {
                 assertThat(send(other, parts[0], parts[1]).status()).as(route).isEqualTo(403);
             }
-            ok(a, parts[0], parts[1]);
+            sendExpectingOk(a, parts[0], parts[1]);
         }
     }
 
@@ -204,18 +206,18 @@ class NacosTeamsTest {
                 "DELETE cs/configs?dataId=b.txt&beta=true",
                 "DELETE cs/configs?dataId=b.txt")) {
             String[] parts = route.split(" ", 2);
-            ok(b, parts[0], parts[1]);
+            sendExpectingOk(b, parts[0], parts[1]);
             for (String other : List.of(a, reader, "")) {
                 assertThat(send(other, parts[0], parts[1]).status()).as(route).isEqualTo(403);
             }
         }
-        assertThat(ok(b, "GET", "cs/history?dataId=b.txt")).contains("\"srcUser\":\"b\"");
+        assertThat(sendExpectingOk(b, "GET", "cs/history?dataId=b.txt")).contains("\"srcUser\":\"b\"");
         assertThat(send(a, "GET", "cs/history?dataId=b.txt").status()).isEqualTo(403);
         assertThat(previewImport(b, "b.txt").body()).contains("1 new");
         assertThat(previewImport(b, "other.txt").status()).isEqualTo(403);
     }
 
-    private static Answer previewImport(String token, String document) throws IOException {
+    private static HttpResult previewImport(String token, String document) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(archive)) {
             zip.putNextEntry(new ZipEntry("DEFAULT_GROUP/" + document));
@@ -226,41 +228,44 @@ class NacosTeamsTest {
 
     @Test
     void lists_are_filtered_before_they_are_paged() {
-        String token = user("lister", "write service m-* lists", "write document m-* lists");
+        String token = addUserWithToken("lister", "write service m-* lists", "write document m-* lists");
         for (String name : List.of("hidden", "m-1", "m-2")) {
             register(name + "&namespaceId=lists", "192.0.2.1");
-            ok(root, "POST", "ns/service?namespaceId=lists&serviceName=" + name + "-declared");
+            sendExpectingOk(root, "POST", "ns/service?namespaceId=lists&serviceName=" + name + "-declared");
             publish(name + "&tenant=lists", "x");
         }
         String page = "namespaceId=lists&pageSize=1&pageNo=2";
 
-        assertThat(ok(token, "GET", "ns/service/list?" + page)).isEqualTo("{\"count\":4,\"doms\":[\"m-1-declared\"]}");
-        assertThat(ok(token, "GET", "ns/catalog/services?" + page)).contains("\"count\":4", "m-1-declared");
-        assertThat(ok(token, "GET", "cs/configs?search=blur&" + page)).contains("\"totalCount\":2", "m-2");
+        assertThat(sendExpectingOk(token, "GET", "ns/service/list?" + page))
+                .isEqualTo("{\"count\":4,\"doms\":[\"m-1-declared\"]}");
+        assertThat(sendExpectingOk(token, "GET", "ns/catalog/services?" + page))
+                .contains("\"count\":4", "m-1-declared");
+        assertThat(sendExpectingOk(token, "GET", "cs/configs?search=blur&" + page))
+                .contains("\"totalCount\":2", "m-2");
         assertThat(send(token, "GET", "console/namespaces").json().findValuesAsText("namespace"))
                 .containsExactly("lists");
-        assertThat(ok(a, "GET", "ns/service/list?" + page)).isEqualTo("{\"count\":0,\"doms\":[]}");
+        assertThat(sendExpectingOk(a, "GET", "ns/service/list?" + page)).isEqualTo("{\"count\":0,\"doms\":[]}");
         assertThat(send("", "GET", "console/namespaces").json().findValuesAsText("namespace"))
                 .containsExactly("");
     }
 
     @Test
-    void a_namespace_record_needs_write_access_to_the_whole_namespace() {
-        String whole = user("whole", "write namespace shop");
-        String part = user("part", "write group DEFAULT_GROUP shop");
+    void namespace_record_needs_write_access_to_the_whole_namespace() {
+        String whole = addUserWithToken("whole", "write namespace shop");
+        String part = addUserWithToken("part", "write group DEFAULT_GROUP shop");
         String create = "console/namespaces?customNamespaceId=shop&namespaceName=Shop";
         String delete = "console/namespaces?namespaceId=shop";
 
         assertThat(send(part, "POST", create).status()).isEqualTo(403);
-        ok(whole, "POST", create);
-        assertThat(ok(part, "GET", "console/namespaces")).contains("Shop");
-        assertThat(ok(reader, "GET", "console/namespaces")).doesNotContain("shop");
+        sendExpectingOk(whole, "POST", create);
+        assertThat(sendExpectingOk(part, "GET", "console/namespaces")).contains("Shop");
+        assertThat(sendExpectingOk(reader, "GET", "console/namespaces")).doesNotContain("shop");
         assertThat(send(part, "DELETE", delete).status()).isEqualTo(403);
-        ok(whole, "DELETE", delete);
+        sendExpectingOk(whole, "DELETE", delete);
     }
 
     @Test
-    void credentials_take_precedence_over_the_anonymous_role_in_every_place() throws Exception {
+    void credentials_in_query_form_or_header_override_the_anonymous_role() throws Exception {
         String list = "/nacos/v1/ns/instance/list?serviceName=";
         assertThat(http.send("GET", list + "open").status()).isEqualTo(200);
         assertThat(http.send("GET", list + "a-x").status()).isEqualTo(403);
@@ -276,23 +281,23 @@ class NacosTeamsTest {
                                     "content-type",
                                     "application/x-www-form-urlencoded"),
                             http.send("GET", url, "", "accessToken", token),
-                            http.send("GET", url, "", Teams.bearer(token))))
-                    .extracting(Answer::status)
+                            http.send("GET", url, "", AuthFixture.bearer(token))))
+                    .extracting(HttpResult::status)
                     .containsOnly(token.equals(a) ? 200 : 403);
         }
         try (Connection connection = new Connection()) {
             String query = "{'serviceName':'%s','headers':{'accessToken':'%s'}}";
-            assertThat(connection.errorOf("", "ServiceQuery", query.formatted("open", "")))
+            assertThat(connection.callAndGetErrorCode("", "ServiceQuery", query.formatted("open", "")))
                     .isZero();
-            assertThat(connection.errorOf("", "ServiceQuery", query.formatted("a-x", a)))
+            assertThat(connection.callAndGetErrorCode("", "ServiceQuery", query.formatted("a-x", a)))
                     .isZero();
-            assertThat(connection.errorOf("", "ServiceQuery", query.formatted("open", "wrong")))
+            assertThat(connection.callAndGetErrorCode("", "ServiceQuery", query.formatted("open", "wrong")))
                     .isEqualTo(403);
         }
     }
 
     @Test
-    void a_grpc_request_can_carry_a_password_instead_of_a_token() throws Exception {
+    void grpc_request_can_carry_a_password_instead_of_a_token() throws Exception {
         try (Connection connection = new Connection()) {
             assertThat(connection.queryWithPassword("a", "a", "a-x")).isZero();
             assertThat(connection.queryWithPassword("any", a, "a-x")).isZero();
@@ -302,31 +307,33 @@ class NacosTeamsTest {
     }
 
     @Test
-    void an_empty_name_and_password_are_not_credentials() {
-        assertThat(ok("", "GET", "ns/instance/list?serviceName=open&username=&password="))
+    void empty_name_and_password_are_not_credentials() {
+        assertThat(sendExpectingOk("", "GET", "ns/instance/list?serviceName=open&username=&password="))
                 .contains("hosts");
     }
 
     @Test
-    void login_reports_the_root_role_and_not_the_name() {
-        assertThat(ok("", "POST", "auth/login?username=root&password=" + a)).contains("\"globalAdmin\":false");
-        assertThat(ok("", "POST", "auth/login?username=any&password=" + root)).contains("\"globalAdmin\":true");
+    void login_sets_global_admin_by_role_and_not_by_user_name() {
+        assertThat(sendExpectingOk("", "POST", "auth/login?username=root&password=" + a))
+                .contains("\"globalAdmin\":false");
+        assertThat(sendExpectingOk("", "POST", "auth/login?username=any&password=" + root))
+                .contains("\"globalAdmin\":true");
     }
 
     @Test
-    void an_unreadable_document_does_not_disturb_other_listeners() throws Exception {
-        String token = user("mixed", "read document mixed");
+    void unreadable_document_does_not_disturb_other_listeners() throws Exception {
+        String token = addUserWithToken("mixed", "read document mixed");
         publish("secret", "1");
         try (Connection connection = new Connection()) {
             assertThat(connection
-                            .call(token, "ConfigBatchListen", listenTo("secret", "missing", "mixed"))
+                            .call(token, "ConfigBatchListen", listenRequest("secret", "missing", "mixed"))
                             .toString())
                     .contains("\"success\":true", "\"changedConfigs\":[]");
 
             publish("secret", "2");
             publish("mixed", "1");
 
-            assertThat(connection.pushesUntil("mixed")).doesNotContain("secret");
+            assertThat(connection.readPushesUntil("mixed")).doesNotContain("secret");
         }
         assertThat(poll(token, 30_000, "secret", "mixed").body())
                 .contains("mixed")
@@ -336,13 +343,13 @@ class NacosTeamsTest {
 
     @Test
     void pushes_stop_when_the_user_is_deleted() throws Exception {
-        String token = user("gone", "read namespace public");
+        String token = addUserWithToken("gone", "read namespace public");
         try (Connection connection = new Connection();
                 DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             connection.call(token, "SubscribeService", "{'serviceName':'watched'}");
-            connection.call(token, "ConfigBatchListen", listenTo("watched.txt"));
-            ok(token, "GET", "ns/instance/list?serviceName=watched&udpPort=" + udp.getLocalPort());
-            connection.pushesUntil("watched");
+            connection.call(token, "ConfigBatchListen", listenRequest("watched.txt"));
+            sendExpectingOk(token, "GET", "ns/instance/list?serviceName=watched&udpPort=" + udp.getLocalPort());
+            connection.readPushesUntil("watched");
             teams.deleteUser("gone");
 
             register("watched", "192.0.2.66");
@@ -351,8 +358,8 @@ class NacosTeamsTest {
             // Pushes arrive in order, so a push for the changes above would arrive before those for these new
             // subscriptions.
             connection.call(reader, "SubscribeService", "{'serviceName':'later'}");
-            assertThat(connection.pushesUntil("later")).doesNotContain("192.0.2.66", "watched.txt");
-            ok(reader, "GET", "ns/instance/list?serviceName=later&udpPort=" + udp.getLocalPort());
+            assertThat(connection.readPushesUntil("later")).doesNotContain("192.0.2.66", "watched.txt");
+            sendExpectingOk(reader, "GET", "ns/instance/list?serviceName=later&udpPort=" + udp.getLocalPort());
             udp.setSoTimeout(60_000);
             byte[] received = new byte[4096];
             do {
@@ -370,20 +377,21 @@ class NacosTeamsTest {
             connection.call(a, "SubscribeService", "{'serviceName':'a-shared'}");
 
             connection.call(reader, "SubscribeService", "{'serviceName':'a-shared','subscribe':false}");
-            assertThat(connection.errorOf(reader, "Instance", instance.formatted("deregister", "192.0.2.1")))
+            assertThat(connection.callAndGetErrorCode(
+                            reader, "Instance", instance.formatted("deregister", "192.0.2.1")))
                     .isEqualTo(403);
             connection.call(root, "Instance", instance.formatted("register", "192.0.2.2"));
 
-            assertThat(connection.pushesUntil("192.0.2.2")).contains("192.0.2.1");
+            assertThat(connection.readPushesUntil("192.0.2.2")).contains("192.0.2.1");
             assertThat(instancesOf("a-shared")).contains("192.0.2.1");
         }
     }
 
     @Test
     void subscriptions_and_listeners_count_as_watches() throws Exception {
-        String token = user("limited", "read namespace public");
+        String token = addUserWithToken("limited", "read namespace public");
         Base64.Encoder base64 = Base64.getEncoder();
-        teams.call(
+        teams.sendAsRoot(
                 "POST",
                 "/v3/kv/put",
                 "{\"key\":\"%s\",\"value\":\"%s\"}"
@@ -392,40 +400,40 @@ class NacosTeamsTest {
                                 base64.encodeToString("watches=2".getBytes(UTF_8))));
         try (Connection connection = new Connection()) {
             assertThat(poll(token, 30_000, "1", "2", "3").status()).isEqualTo(429);
-            assertThat(connection.errorOf(token, "SubscribeService", "{'serviceName':'1'}"))
+            assertThat(connection.callAndGetErrorCode(token, "SubscribeService", "{'serviceName':'1'}"))
                     .isZero();
-            assertThat(connection.errorOf(token, "ConfigBatchListen", listenTo("counted")))
+            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", listenRequest("counted")))
                     .isZero();
-            assertThat(connection.errorOf(token, "ConfigBatchListen", listenTo("counted")))
+            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", listenRequest("counted")))
                     .isZero();
-            assertThat(connection.errorOf(token, "ConfigBatchListen", listenTo("2")))
+            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", listenRequest("2")))
                     .isEqualTo(429);
-            assertThat(connection.errorOf(token, "SubscribeService", "{'serviceName':'2'}"))
+            assertThat(connection.callAndGetErrorCode(token, "SubscribeService", "{'serviceName':'2'}"))
                     .isEqualTo(429);
 
             publish("counted", "1");
             assertThat(connection
-                            .call(token, "ConfigBatchListen", listenTo("counted", "2"))
+                            .call(token, "ConfigBatchListen", listenRequest("counted", "2"))
                             .findValuesAsText("dataId"))
                     .containsExactly("counted");
 
             connection.call(token, "SubscribeService", "{'serviceName':'1','subscribe':false}");
-            assertThat(connection.errorOf(token, "SubscribeService", "{'serviceName':'2'}"))
+            assertThat(connection.callAndGetErrorCode(token, "SubscribeService", "{'serviceName':'2'}"))
                     .isZero();
         }
     }
 
-    private static Properties client(String user, String password) {
+    private static Properties clientProperties(String user, String password) {
         Properties properties = new Properties();
         properties.putAll(Map.of("serverAddr", "127.0.0.1:" + member.port(), "username", user, "password", password));
         return properties;
     }
 
-    private static void listen(ConfigService client, String document, List<String> heard) throws NacosException {
+    private static void listen(ConfigService client, String document, List<String> received) throws NacosException {
         client.addListener(document, GROUP, new AbstractListener() {
             @Override
             public void receiveConfigInfo(String content) {
-                heard.add(content);
+                received.add(content);
             }
         });
     }
@@ -434,8 +442,8 @@ class NacosTeamsTest {
     private record Application(NamingService naming, ConfigService configs) implements AutoCloseable {
         static Application of(String user, String password) throws NacosException {
             return new Application(
-                    NacosFactory.createNamingService(client(user, password)),
-                    NacosFactory.createConfigService(client(user, password)));
+                    NacosFactory.createNamingService(clientProperties(user, password)),
+                    NacosFactory.createConfigService(clientProperties(user, password)));
         }
 
         List<String> addressesOf(String service) throws NacosException {
@@ -451,10 +459,10 @@ class NacosTeamsTest {
 
     @Test
     @Tag("extended")
-    void the_java_clients_of_two_teams_do_their_own_work_and_not_the_others() throws Exception {
-        teams.user("orders", "write group orders").user("billing", "write group billing");
+    void java_clients_can_access_only_their_own_teams_group() throws Exception {
+        teams.addUser("orders", "write group orders").addUser("billing", "write group billing");
         try (Application orders = Application.of("orders", "orders");
-                Application billing = Application.of("any", teams.token("billing", "billing"));
+                Application billing = Application.of("any", teams.createToken("billing", "billing"));
                 Application readOnly = Application.of("reader", "reader");
                 Application anonymous = Application.of("", "")) {
             Map<String, Application> byGroup = Map.of("orders", orders, "billing", billing);
@@ -470,9 +478,9 @@ class NacosTeamsTest {
                             .isFalse();
                     assertThat(writer.configs.removeConfig("api.txt", group)).isFalse();
                 }
-                for (Application stranger : List.of(other, anonymous)) {
-                    assertDenied(() -> stranger.naming.getAllInstances("api", group));
-                    assertDenied(() -> stranger.configs.getConfig("api.txt", group, 30_000));
+                for (Application unauthorized : List.of(other, anonymous)) {
+                    assertDenied(() -> unauthorized.naming.getAllInstances("api", group));
+                    assertDenied(() -> unauthorized.configs.getConfig("api.txt", group, 30_000));
                 }
                 assertThat(other.naming.getServicesOfServer(1, 10, group).getData())
                         .isEmpty();
@@ -503,54 +511,58 @@ class NacosTeamsTest {
 
     @Test
     @Tag("extended")
-    void the_java_client_recovers_when_its_permission_returns() throws Exception {
-        teams.user("paused", "write service paused", "write document paused.txt");
-        List<String> heard = new CopyOnWriteArrayList<>();
+    void java_client_recovers_when_its_permission_returns() throws Exception {
+        teams.addUser("paused", "write service paused", "write document paused.txt");
+        List<String> received = new CopyOnWriteArrayList<>();
         try (Application paused = Application.of("paused", "paused")) {
-            listen(paused.configs, "paused.txt", heard);
-            listen(paused.configs, "granted-later.txt", heard);
+            listen(paused.configs, "paused.txt", received);
+            listen(paused.configs, "granted-later.txt", received);
             publish("granted-later.txt", "granted");
             paused.naming.registerInstance("paused", "192.0.2.1", 80);
             assertThat(paused.addressesOf("paused")).hasSize(1);
             assertThat(paused.configs.publishConfig("paused.txt", GROUP, "first"))
                     .isTrue();
-            eventually(() -> assertThat(heard).contains("first"));
+            eventually(() -> assertThat(received).contains("first"));
 
-            teams.call("DELETE", "/auth/v1/roles/paused/grants?type=service&name=paused", "");
-            teams.call("DELETE", "/auth/v1/roles/paused/grants?type=document&name=paused.txt", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/roles/paused/grants?type=service&name=paused", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/roles/paused/grants?type=document&name=paused.txt", "");
             register("paused", "192.0.2.2");
             publish("paused.txt", "second");
 
             eventually(() -> assertThat(instancesOf("paused")).doesNotContain("192.0.2.1"));
             assertThat(paused.addressesOf("paused")).containsExactly("192.0.2.1");
-            assertThat(heard).doesNotContain("second", "granted");
+            assertThat(received).doesNotContain("second", "granted");
 
             teams.grant("paused", "write service paused").grant("paused", "read document *");
 
             eventually(() -> assertThat(paused.addressesOf("paused")).hasSize(2));
-            eventually(() -> assertThat(heard).contains("second", "granted"));
+            eventually(() -> assertThat(received).contains("second", "granted"));
         }
     }
 
     @Test
     @Tag("extended")
-    void an_instance_outlives_the_login_token_but_not_the_password() throws Exception {
+    void instance_survives_token_expiry_but_not_a_password_change() throws Exception {
         try (TestMember brief = new TestMember("--bcrypt-cost=4", "--auth-token-ttl=2");
                 Connection stays = new Connection(brief);
                 Connection ends = new Connection(brief)) {
             HttpTester api = new HttpTester(brief.port());
-            Teams users = Teams.enable(api).user("stays", "write service web").user("app", "write service web");
+            AuthFixture users = AuthFixture.enableAuth(api)
+                    .addUser("stays", "write service web")
+                    .addUser("app", "write service web");
             String instance = "{'serviceName':'web','instance':{'ip':'%s'}}";
-            assertThat(stays.errorOf(AdapterSupport.token(api, "stays"), "Instance", instance.formatted("192.0.2.1")))
+            assertThat(stays.callAndGetErrorCode(
+                            AdapterSupport.token(api, "stays"), "Instance", instance.formatted("192.0.2.1")))
                     .isZero();
-            assertThat(ends.errorOf(AdapterSupport.token(api, "app"), "Instance", instance.formatted("192.0.2.2")))
+            assertThat(ends.callAndGetErrorCode(
+                            AdapterSupport.token(api, "app"), "Instance", instance.formatted("192.0.2.2")))
                     .isZero();
             AdapterSupport.expiredToken(api); // When a newer token has expired, the earlier ones have too.
 
-            users.call("POST", "/v3/auth/user/changepw", "{\"name\":\"app\",\"password\":\"new\"}");
+            users.sendAsRoot("POST", "/v3/auth/user/changepw", "{\"name\":\"app\",\"password\":\"new\"}");
 
-            ends.pushesUntil("ConnectResetRequest");
-            eventually(() -> assertThat(users.call("GET", "/registry/v1/services/web", "")
+            ends.readPushesUntil("ConnectResetRequest");
+            eventually(() -> assertThat(users.sendAsRoot("GET", "/registry/v1/services/web", "")
                             .json()
                             .findValuesAsText("host"))
                     .containsExactly("192.0.2.1"));

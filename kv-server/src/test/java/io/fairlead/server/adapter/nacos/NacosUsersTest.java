@@ -18,10 +18,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NacosClientSettings.class)
 class NacosUsersTest {
     @Test
-    void a_registration_that_was_denied_is_not_kept_alive() throws Exception {
+    void registration_that_was_denied_is_not_kept_alive() throws Exception {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
-            AdapterSupport.enableUsers(http, "@sys/registry/instances/public/DEFAULT_GROUP/own/");
+            AdapterSupport.enableAuthentication(http, "@sys/registry/instances/public/DEFAULT_GROUP/own/");
             Properties properties = new Properties();
             properties.putAll(Map.of("serverAddr", "127.0.0.1:" + member.port(), "username", "app", "password", "app"));
             NamingService naming = NacosFactory.createNamingService(properties);

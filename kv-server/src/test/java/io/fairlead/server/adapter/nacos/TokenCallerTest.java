@@ -34,7 +34,7 @@ class TokenCallerTest {
 
     /** The caller must keep its connection's write queue (lane), because writes without one bypass throttling. */
     @Test
-    void a_request_with_a_token_is_throttled_in_the_lane_of_its_connection() {
+    void request_with_a_token_is_throttled_with_its_connection() {
         Payload payload = Payload.newBuilder()
                 .setMetadata(Metadata.newBuilder().setType("InstanceRequest").putHeaders("accessToken", "abc.1"))
                 .build();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.Teams;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import java.io.IOException;
@@ -23,13 +23,13 @@ class AccessRoutesTest {
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static TestMember member;
     private static HttpTester http;
-    private static Teams teams;
+    private static AuthFixture teams;
 
     @BeforeAll
     static void start() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
-        teams = Teams.enable(http);
+        teams = AuthFixture.enableAuth(http);
     }
 
     @AfterAll
@@ -47,16 +47,16 @@ class AccessRoutesTest {
     }
 
     private static String[] tokenOfNewRole(String role, String... grants) {
-        teams.role(role, grants);
-        return Teams.bearer(
-                teams.call("POST", "/auth/v1/tokens", "{\"name\":\"%s\",\"role\":\"%s\"}".formatted(role, role))
+        teams.addRole(role, grants);
+        return AuthFixture.bearer(
+                teams.sendAsRoot("POST", "/auth/v1/tokens", "{\"name\":\"%s\",\"role\":\"%s\"}".formatted(role, role))
                         .json()
                         .get("token")
                         .asText());
     }
 
-    private static Answer asRoot(String method, String path, String body) {
-        return http.send(method, path, body.replace('\'', '"'), teams.root());
+    private static HttpResult sendAsRoot(String method, String path, String body) {
+        return http.send(method, path, body.replace('\'', '"'), teams.rootHeader());
     }
 
     @ParameterizedTest
@@ -77,7 +77,7 @@ class AccessRoutesTest {
         "znode /app, zookeeper/tree/app/db, zookeeper/tree/app-1",
         "znode /, zookeeper/tree/, zookeeper/sessions/1"
     })
-    void a_grant_covers_its_resource_and_not_a_similar_one(String resource, String inside, String outside) {
+    void grant_covers_its_resource_and_not_a_similar_one(String resource, String inside, String outside) {
         String[] token = tokenOfNewRole("r" + NAMES.incrementAndGet(), "read " + resource);
 
         assertThat(read("@sys/" + inside, token)).isEqualTo(200);
@@ -88,7 +88,7 @@ class AccessRoutesTest {
     }
 
     @Test
-    void a_grant_of_all_consul_keys_excludes_the_servers_own() {
+    void grant_on_all_consul_keys_excludes_system_keys() {
         String[] token = tokenOfNewRole("all-keys", "write consul-key *");
 
         assertThat(read("0", token)).isEqualTo(200);
@@ -111,18 +111,18 @@ class AccessRoutesTest {
                 "'type':'consul-key','name':'@sys/','access':'read' | reserved",
                 "'type':'service','name':'a','access':'read','prefix':true | prefix"
             })
-    void an_invalid_grant_is_rejected_with_its_cause(String fields, String cause) {
-        Answer answer = asRoot("POST", "/auth/v1/roles/root/grants", "{" + fields + "}");
+    void invalid_grant_is_rejected_with_its_cause(String fields, String cause) {
+        HttpResult response = sendAsRoot("POST", "/auth/v1/roles/root/grants", "{" + fields + "}");
 
-        assertThat(answer.body()).contains(cause);
-        assertThat(answer.status()).isEqualTo(400);
+        assertThat(response.body()).contains(cause);
+        assertThat(response.status()).isEqualTo(400);
     }
 
     @Test
     void revoking_a_grant_leaves_an_overlapping_one_complete() {
         String[] token = tokenOfNewRole("overlap", "write namespace p", "read service * p *");
 
-        teams.call("DELETE", "/auth/v1/roles/overlap/grants?type=namespace&name=p", "");
+        teams.sendAsRoot("DELETE", "/auth/v1/roles/overlap/grants?type=namespace&name=p", "");
 
         assertThat(read("@sys/registry/instances/p/g/s/i", token)).isEqualTo(200);
         assertThat(read("@sys/config/p/doc/g/d", token)).isEqualTo(403);
@@ -135,81 +135,86 @@ class AccessRoutesTest {
 
     @Test
     void etcd_tools_show_a_grant_and_can_change_it() {
-        teams.role("shown", "write znode /app");
+        teams.addRole("shown", "write znode /app");
         String key = base64("@sys/zookeeper/tree/app");
 
-        JsonNode permissions =
-                asRoot("POST", "/v3/auth/role/get", "{'role':'shown'}").json().get("perm");
-        teams.call("POST", "/v3/auth/role/revoke", "{\"role\":\"shown\",\"key\":\"" + key + "\"}");
+        JsonNode permissions = sendAsRoot("POST", "/v3/auth/role/get", "{'role':'shown'}")
+                .json()
+                .get("perm");
+        teams.sendAsRoot("POST", "/v3/auth/role/revoke", "{\"role\":\"shown\",\"key\":\"" + key + "\"}");
 
         assertThat(permissions).hasSize(2);
         assertThat(permissions.toString()).contains(key).doesNotContain("grant");
-        JsonNode rest = asRoot("GET", "/auth/v1/roles/shown/grants", "").json();
+        JsonNode rest = sendAsRoot("GET", "/auth/v1/roles/shown/grants", "").json();
         assertThat(rest.get("grants")).isEmpty();
         assertThat(rest.at("/keyPermissions/0/key").asText()).isEqualTo("@sys/zookeeper/tree/app/");
     }
 
     @Test
-    void an_imported_token_works_as_token_and_as_password_until_it_is_revoked() {
+    void imported_token_works_as_token_and_as_password_until_it_is_revoked() {
         String value = "4f1c2b9e-7a35-4d08-9c61-0e5d8b3a7f42";
-        teams.role("legacy", "read consul-key app/");
+        teams.addRole("legacy", "read consul-key app/");
         String[] password = {"Authorization", BasicAuthenticator.basicHeader("root:" + value)};
 
-        Answer created = asRoot("POST", "/auth/v1/tokens", "{'name':'old','role':'legacy','token':'" + value + "'}");
+        HttpResult created =
+                sendAsRoot("POST", "/auth/v1/tokens", "{'name':'old','role':'legacy','token':'" + value + "'}");
 
         assertThat(created.status()).isEqualTo(201);
         assertThat(http.send("GET", "/v1/kv/app/a", "", "X-Consul-Token", value).status())
                 .isEqualTo(404);
         assertThat(http.send("GET", "/v1/kv/app/a", "", password).status()).isEqualTo(404);
         assertThat(http.send("GET", "/v1/kv/other", "", password).status()).isEqualTo(403);
-        assertThat(asRoot("GET", "/auth/v1/tokens", "").body()).contains("old").doesNotContain(value);
-        assertThat(asRoot("POST", "/auth/v1/tokens", "{'name':'new','role':'root','token':'" + value + "'}")
+        assertThat(sendAsRoot("GET", "/auth/v1/tokens", "").body())
+                .contains("old")
+                .doesNotContain(value);
+        assertThat(sendAsRoot("POST", "/auth/v1/tokens", "{'name':'new','role':'root','token':'" + value + "'}")
                         .body())
                 .contains("same value");
 
-        teams.call("DELETE", "/auth/v1/tokens/old", "");
+        teams.sendAsRoot("DELETE", "/auth/v1/tokens/old", "");
 
-        assertThat(read("app/a", Teams.bearer(value))).isEqualTo(401);
+        assertThat(read("app/a", AuthFixture.bearer(value))).isEqualTo(401);
         assertThat(http.send("GET", "/config/v1/documents/a", "", password).status())
                 .isEqualTo(401);
     }
 
     @Test
-    void a_token_ends_with_its_user_or_role_even_if_the_name_is_used_again() {
-        teams.user("gone", "read consul-key a");
-        String[] ofUser = Teams.bearer(teams.token("of-gone", "gone"));
+    void token_is_revoked_with_its_user_or_role_even_if_the_name_is_reused() {
+        teams.addUser("gone", "read consul-key a");
+        String[] ofUser = AuthFixture.bearer(teams.createToken("of-gone", "gone"));
         String[] ofRole = tokenOfNewRole("gone-role", "read consul-key a");
         assertThat(read("a", ofUser)).isEqualTo(200);
 
         teams.deleteUser("gone");
-        teams.call("POST", "/v3/auth/user/add", "{\"name\":\"gone\",\"password\":\"x\"}");
-        teams.call("POST", "/v3/auth/role/delete", "{\"role\":\"gone-role\"}");
+        teams.sendAsRoot("POST", "/v3/auth/user/add", "{\"name\":\"gone\",\"password\":\"x\"}");
+        teams.sendAsRoot("POST", "/v3/auth/role/delete", "{\"role\":\"gone-role\"}");
 
         assertThat(read("a", ofUser)).isEqualTo(401);
         assertThat(read("a", ofRole)).isEqualTo(401);
     }
 
     @Test
-    void a_caller_can_look_up_its_own_roles_and_ranges() {
+    void caller_can_look_up_its_own_roles_and_ranges() {
         String[] token = tokenOfNewRole("self", "read consul-key a/");
 
         assertThat(http.send("GET", "/auth/v1/self", "", token).json())
                 .hasToString(("{'user':'token:self','root':false,'anonymous':false,'roles':['self'],"
                                 + "'readable':[{'key':'YS8=','rangeEnd':'YTA='}],'writable':[]}")
                         .replace('\'', '"'));
-        assertThat(asRoot("GET", "/auth/v1/self", "").body()).contains("[{\"key\":\"AA==\",\"rangeEnd\":\"AA==\"}]");
+        assertThat(sendAsRoot("GET", "/auth/v1/self", "").body())
+                .contains("[{\"key\":\"AA==\",\"rangeEnd\":\"AA==\"}]");
     }
 
     @Test
-    void only_those_who_may_write_a_document_see_the_clients_of_other_users() {
+    void only_writers_of_a_document_see_the_clients_of_other_users() {
         String document = "/config/v1/documents/watched";
         String[] owner = tokenOfNewRole("owner", "write document watched");
         String[] watcher = tokenOfNewRole("watcher", "read document watched");
         String[] other = tokenOfNewRole("other", "read document watched");
         http.send("PUT", document, "a", owner);
         http.send("GET", document + "?client=watching-client", "", watcher);
-        teams.anonymous("http", "owner");
-        HttpTester.Events watch = http.events(document + "/events", watcher);
+        teams.setAnonymousRole("http", "owner");
+        HttpTester.EventStream watch = http.openEventStream(document + "/events", watcher);
         try (watch) {
             AdapterSupport.eventually(() -> assertThat(
                             http.send("GET", document + "/readers", "", owner).body())
@@ -224,51 +229,51 @@ class AccessRoutesTest {
             assertThat(http.send("GET", "/cluster/v1/slow-calls").body()).isEqualTo("{\"calls\":[]}\n");
             assertThat(http.send("GET", "/cluster/v1/members").body()).contains("\"peerURLs\":[]");
         } finally {
-            teams.call("DELETE", "/auth/v1/anonymous/http", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/anonymous/http", "");
         }
     }
 
     @Test
-    void a_token_expires() {
-        Answer created = asRoot("POST", "/auth/v1/tokens", "{'name':'brief','role':'root','ttl':'1s'}");
-        String[] token = Teams.bearer(created.json().get("token").asText());
+    void token_expires() {
+        HttpResult created = sendAsRoot("POST", "/auth/v1/tokens", "{'name':'brief','role':'root','ttl':'1s'}");
+        String[] token = AuthFixture.bearer(created.json().get("token").asText());
 
-        Answer longLived = asRoot("POST", "/auth/v1/tokens", "{'name':'hourly','role':'root','ttl':'1h'}");
+        HttpResult longLived = sendAsRoot("POST", "/auth/v1/tokens", "{'name':'hourly','role':'root','ttl':'1h'}");
         assertThat(longLived.json().get("expired").asBoolean()).isFalse();
         AdapterSupport.eventually(() -> assertThat(read("a", token)).isEqualTo(401));
     }
 
     @Test
-    void an_anonymous_role_applies_to_its_protocol_only_and_not_to_wrong_credentials() {
-        teams.role("public", "read document open").anonymous("http", "public");
+    void anonymous_role_applies_to_its_protocol_only_and_not_to_wrong_credentials() {
+        teams.addRole("public", "read document open").setAnonymousRole("http", "public");
         try {
             assertThat(http.send("GET", "/config/v1/documents/open").status()).isEqualTo(404);
             assertThat(http.send("GET", "/config/v1/documents/closed").status()).isEqualTo(401);
             assertThat(http.send("PUT", "/config/v1/documents/open", "a").status())
                     .isEqualTo(401);
             assertThat(http.send("GET", "/auth/v1/tokens").status()).isEqualTo(401);
-            assertThat(http.send("GET", "/config/v1/documents/open", "", Teams.bearer("wrong"))
+            assertThat(http.send("GET", "/config/v1/documents/open", "", AuthFixture.bearer("wrong"))
                             .status())
                     .isEqualTo(401);
             assertThat(read("@sys/config/public/doc/DEFAULT_GROUP/open")).isNotEqualTo(200);
-            assertThat(asRoot("PUT", "/auth/v1/anonymous/http", "{'role':'root'}")
+            assertThat(sendAsRoot("PUT", "/auth/v1/anonymous/http", "{'role':'root'}")
                             .body())
                     .contains("cannot have the root role");
         } finally {
-            teams.call("DELETE", "/auth/v1/anonymous/http", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/anonymous/http", "");
         }
         assertThat(http.send("GET", "/config/v1/documents/open").status()).isEqualTo(401);
     }
 
     @Test
-    void a_read_only_anonymous_caller_gets_no_lease() {
-        teams.role("readers", "read consul-key a").anonymous("etcd", "readers");
+    void read_only_anonymous_caller_gets_no_lease() {
+        teams.addRole("readers", "read consul-key a").setAnonymousRole("etcd", "readers");
         try {
             assertThat(read("a")).isEqualTo(200);
             assertThat(http.send("POST", "/v3/lease/grant", "{\"TTL\":60}").body())
                     .contains("user name is empty");
         } finally {
-            teams.call("DELETE", "/auth/v1/anonymous/etcd", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/anonymous/etcd", "");
         }
     }
 }

@@ -26,7 +26,7 @@ class CanarySafetyTest {
         http = AdapterSupport.http(kv.members().get(0));
     }
 
-    private void release(String name, String rule) {
+    private void publishCanary(String name, String rule) {
         http.send("PUT", DOCUMENTS + name + ".yml", "v: old");
         assertThat(http.send("PUT", DOCUMENTS + name + ".yml/gray?" + rule, "v: new")
                         .status())
@@ -44,8 +44,8 @@ class CanarySafetyTest {
     }
 
     @Test
-    void the_last_address_that_is_no_proxys_selects_the_client() {
-        release("address", "address=10.1.0.0/16,2001:db8::1");
+    void canary_rule_matches_the_last_forwarded_address_that_is_not_a_proxy() {
+        publishCanary("address", "address=10.1.0.0/16,2001:db8::1");
 
         assertThat(isSelected("address", "X-Forwarded-For", "10.1.0.1, 10.9.0.1"))
                 .isTrue();
@@ -59,8 +59,8 @@ class CanarySafetyTest {
     }
 
     @Test
-    void a_percentage_divides_the_clients_behind_one_proxy() {
-        release("share", "percent=50");
+    void percentage_divides_the_clients_behind_one_proxy() {
+        publishCanary("share", "percent=50");
 
         assertThat(IntStream.range(0, 40)
                         .filter(i -> isSelected("share", "X-Forwarded-For", "10.1.0." + i))
@@ -69,7 +69,7 @@ class CanarySafetyTest {
     }
 
     @Test
-    void a_rule_that_is_empty_or_in_the_wrong_place_publishes_nothing() {
+    void empty_or_misplaced_canary_rule_is_rejected() {
         http.send("PUT", DOCUMENTS + "refused.yml", "v: old");
 
         for (String rest : List.of(
@@ -99,8 +99,8 @@ class CanarySafetyTest {
     }
 
     @Test
-    void a_rollback_says_that_the_canary_release_stays() {
-        release("back", "label=blue");
+    void rollback_warns_that_the_canary_release_stays_active() {
+        publishCanary("back", "label=blue");
 
         JsonNode response =
                 http.send("POST", DOCUMENTS + "back.yml/rollback?to=1").json();

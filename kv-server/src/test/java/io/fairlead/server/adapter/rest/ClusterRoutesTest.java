@@ -24,12 +24,12 @@ class ClusterRoutesTest {
     @TempDir
     private Path directory;
 
-    private static List<String> each(JsonNode list, String field) {
+    private static List<String> fieldValues(JsonNode list, String field) {
         return list.findValuesAsText(field);
     }
 
     @Test
-    void any_member_tells_how_all_fare() throws Exception {
+    void any_member_reports_the_status_of_all_members() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             HttpTester http = new HttpTester(cluster.clientPort(0));
@@ -40,10 +40,10 @@ class ClusterRoutesTest {
             await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
                 JsonNode members =
                         http.send("GET", "/cluster/v1/members").json().get("members");
-                assertThat(each(members, "name")).containsExactlyInAnyOrder("n0", "n1", "n2");
-                assertThat(each(members, "answers")).containsOnly("true");
-                assertThat(each(members, "leader")).doesNotContain("0").hasSize(3);
-                assertThat(each(members, "behind")).containsOnly("0");
+                assertThat(fieldValues(members, "name")).containsExactlyInAnyOrder("n0", "n1", "n2");
+                assertThat(fieldValues(members, "answers")).containsOnly("true");
+                assertThat(fieldValues(members, "leader")).doesNotContain("0").hasSize(3);
+                assertThat(fieldValues(members, "behind")).containsOnly("0");
                 JsonNode hour = http.send("GET", "/cluster/v1/hour").json().get("members");
                 assertThat(hour)
                         .allSatisfy(member ->
@@ -59,7 +59,7 @@ class ClusterRoutesTest {
     }
 
     @Test
-    void who_listens_anywhere_is_named_with_what_it_has() throws Exception {
+    void watchers_and_document_readers_on_all_members_are_listed() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             HttpTester http = new HttpTester(cluster.clientPort(0));
@@ -73,26 +73,26 @@ class ClusterRoutesTest {
                         .watch(
                                 bytes("@sys/registry/"),
                                 WatchOption.builder().isPrefix(true).build(),
-                                told -> {});
+                                notifications -> {});
                 other.send("GET", document + "0");
-                CompletableFuture<HttpTester.Answer> waiting =
+                CompletableFuture<HttpTester.HttpResult> waiting =
                         CompletableFuture.supplyAsync(() -> other.send("GET", document + "1"));
                 await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
                     JsonNode watchers = http.send("GET", "/registry/v1/services/orders/watchers")
                             .json()
                             .get("watchers");
-                    assertThat(each(watchers, "member")).containsExactly("n1");
-                    assertThat(each(watchers, "address").get(0)).startsWith("127.0.0.1:");
+                    assertThat(fieldValues(watchers, "member")).containsExactly("n1");
+                    assertThat(fieldValues(watchers, "address").get(0)).startsWith("127.0.0.1:");
                     JsonNode readers = http.send("GET", "/config/v1/documents/orders.yml/readers")
                             .json();
-                    assertThat(each(readers.get("readers"), "client")).containsExactly("orders-1");
-                    assertThat(each(readers.get("readers"), "version")).containsExactly("1");
-                    assertThat(each(readers.get("watchers"), "member")).containsExactly("n2");
+                    assertThat(fieldValues(readers.get("readers"), "client")).containsExactly("orders-1");
+                    assertThat(fieldValues(readers.get("readers"), "version")).containsExactly("1");
+                    assertThat(fieldValues(readers.get("watchers"), "member")).containsExactly("n2");
                 });
 
                 http.send("PUT", "/config/v1/documents/orders.yml", "a: 2");
                 assertThat(waiting.join().body()).isEqualTo("a: 2");
-                assertThat(each(
+                assertThat(fieldValues(
                                 http.send("GET", "/config/v1/documents/orders.yml/readers")
                                         .json()
                                         .get("readers"),
@@ -103,7 +103,7 @@ class ClusterRoutesTest {
     }
 
     @Test
-    void a_slow_call_is_said_with_its_reason() throws Exception {
+    void slow_request_is_reported_with_its_cause() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
             cluster.setOptions("--warning-unary-request-duration=1us");
             cluster.startAll();

@@ -3,7 +3,7 @@ package io.fairlead.server.adapter.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.ProcessCluster;
 import java.net.URI;
 import java.nio.file.Path;
@@ -23,17 +23,17 @@ class ConfigListenersTest {
     Path directory;
 
     @Test
-    void listeners_hear_of_all_changes_though_the_leader_changes() throws Exception {
+    void listeners_receive_all_changes_across_a_failover() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             int leader = cluster.leader();
             int port = URI.create(cluster.clientUrl((leader + 1) % 3)).getPort();
             HttpTester http = new HttpTester(port);
             http.send("PUT", DOCUMENT, "a: 1\n");
-            try (Listener listener = new Listener(port, "/config/v1/events?after=0")) {
+            try (EventStreamReader listener = new EventStreamReader(port, "/config/v1/events?after=0")) {
                 assertThat(listener.next().name()).isEqualTo("ready");
                 assertThat(listener.next().json().get("version").asInt()).isEqualTo(1);
-                CompletableFuture<Answer> waiting =
+                CompletableFuture<HttpResult> waiting =
                         CompletableFuture.supplyAsync(() -> http.send("GET", DOCUMENT + "?known=1&wait=5m"));
 
                 cluster.kill(leader);

@@ -7,7 +7,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.auth.Permission;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,34 +34,34 @@ class ConfigRightsTest {
         try (Client client =
                 Client.builder().endpoints("http://127.0.0.1:" + member.port()).build()) {
             Auth auth = client.getAuthClient();
-            add(auth, "root");
-            add(auth, "application");
-            add(auth, "editor");
-            add(auth, "auditor");
+            addUserWithRole(auth, "root");
+            addUserWithRole(auth, "application");
+            addUserWithRole(auth, "editor");
+            addUserWithRole(auth, "auditor");
             grant(auth, "auditor", "@sys/config/prod/", Permission.Type.READ);
             grant(auth, "application", "@sys/config/prod/doc/", Permission.Type.READ);
             grant(auth, "editor", "@sys/config/prod/", Permission.Type.READWRITE);
-            get(auth.authEnable());
+            awaitResult(auth.authEnable());
         }
     }
 
-    private static void add(Auth auth, String name) throws Exception {
-        get(auth.userAdd(bytes(name), bytes(name)));
-        get(auth.roleAdd(bytes(name)));
-        get(auth.userGrantRole(bytes(name), bytes(name)));
+    private static void addUserWithRole(Auth auth, String name) throws Exception {
+        awaitResult(auth.userAdd(bytes(name), bytes(name)));
+        awaitResult(auth.roleAdd(bytes(name)));
+        awaitResult(auth.userGrantRole(bytes(name), bytes(name)));
     }
 
     private static void grant(Auth auth, String role, String prefix, Permission.Type type) throws Exception {
         String end = prefix.substring(0, prefix.length() - 1) + "0"; // '0' follows '/' in ASCII.
-        get(auth.roleGrantPermission(bytes(role), bytes(prefix), bytes(end), type));
+        awaitResult(auth.roleGrantPermission(bytes(role), bytes(prefix), bytes(end), type));
     }
 
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
-    private static <T> T get(CompletableFuture<T> answer) throws Exception {
-        return answer.get(60, TimeUnit.SECONDS);
+    private static <T> T awaitResult(CompletableFuture<T> future) throws Exception {
+        return future.get(60, TimeUnit.SECONDS);
     }
 
     @AfterAll
@@ -74,65 +74,67 @@ class ConfigRightsTest {
         String path = "/config/v1/documents/unparsed.yml?namespace=prod";
         String release = "{\"documents\":[{\"namespace\":\"prod\",\"name\":\"unparsed.yml\",\"content\":\"[\"}]}";
 
-        assertThat(as("auditor", "PUT", path, "[").status()).isEqualTo(403);
-        assertThat(as("auditor", "POST", "/registry/v1/releases", release).status())
+        assertThat(sendAs("auditor", "PUT", path, "[").status()).isEqualTo(403);
+        assertThat(sendAs("auditor", "POST", "/registry/v1/releases", release).status())
                 .isEqualTo(403);
         String withInstance = "{\"instances\":[{\"service\":\"x\",\"id\":\"x\"}]," + release.substring(1);
-        assertThat(as("editor", "POST", "/registry/v1/releases", withInstance).status())
-                .isEqualTo(403);
-        assertThat(as("auditor", "PUT", "/registry/v1/services/x/instances/x", "[")
+        assertThat(sendAs("editor", "POST", "/registry/v1/releases", withInstance)
                         .status())
                 .isEqualTo(403);
-        assertThat(as("editor", "PUT", path, "]".repeat(3_000_000)).body()).contains("config_document_bytes");
+        assertThat(sendAs("auditor", "PUT", "/registry/v1/services/x/instances/x", "[")
+                        .status())
+                .isEqualTo(403);
+        assertThat(sendAs("editor", "PUT", path, "]".repeat(3_000_000)).body()).contains("config_document_bytes");
     }
 
-    private static Answer as(String user, String method, String path, String body) {
+    private static HttpResult sendAs(String user, String method, String path, String body) {
         String password = Base64.getEncoder().encodeToString((user + ":" + user).getBytes(StandardCharsets.UTF_8));
         return http.send(method, path, body, "authorization", "Basic " + password);
     }
 
     @Test
-    void an_editor_publishes_under_their_name_and_an_application_reads_what_is_published() {
-        assertThat(as("editor", "PUT", ORDERS + "?namespace=prod", "a: 1\n").status())
+    void publication_records_its_author_and_is_readable_by_the_application_role() {
+        assertThat(sendAs("editor", "PUT", ORDERS + "?namespace=prod", "a: 1\n").status())
                 .isEqualTo(200);
 
-        assertThat(as("application", "GET", ORDERS + "?namespace=prod", "").body())
+        assertThat(sendAs("application", "GET", ORDERS + "?namespace=prod", "").body())
                 .isEqualTo("a: 1\n");
-        assertThat(as("application", "GET", "/config/v1/documents?namespace=prod", "")
+        assertThat(sendAs("application", "GET", "/config/v1/documents?namespace=prod", "")
                         .status())
                 .isEqualTo(200);
-        assertThat(as("application", "GET", "/spring/orders/default/prod", "").status())
+        assertThat(sendAs("application", "GET", "/spring/orders/default/prod", "")
+                        .status())
                 .isEqualTo(200);
-        assertThat(as("editor", "GET", ORDERS + "/history?namespace=prod", "")
+        assertThat(sendAs("editor", "GET", ORDERS + "/history?namespace=prod", "")
                         .json()
                         .findValuesAsText("user"))
                 .containsOnly("editor");
     }
 
     @Test
-    void nobody_sees_or_changes_more_than_their_roles_say() {
+    void requests_outside_the_users_roles_are_denied() {
         assertThat(http.send("GET", ORDERS + "?namespace=prod").status()).isEqualTo(401);
-        assertThat(as("application", "PUT", ORDERS + "?namespace=prod", "a: 2\n")
+        assertThat(sendAs("application", "PUT", ORDERS + "?namespace=prod", "a: 2\n")
                         .status())
                 .isEqualTo(403);
-        assertThat(as("application", "GET", ORDERS + "/history?namespace=prod", "")
+        assertThat(sendAs("application", "GET", ORDERS + "/history?namespace=prod", "")
                         .status())
                 .isEqualTo(403);
-        assertThat(as("application", "GET", ORDERS + "?namespace=test", "").status())
+        assertThat(sendAs("application", "GET", ORDERS + "?namespace=test", "").status())
                 .isEqualTo(403);
-        assertThat(as("application", "GET", ORDERS + "/events?namespace=test", "")
+        assertThat(sendAs("application", "GET", ORDERS + "/events?namespace=test", "")
                         .status())
                 .isEqualTo(403);
-        assertThat(as("editor", "PUT", ORDERS, "a: 2\n").status()).isEqualTo(403);
-        assertThat(as("root", "GET", "/config/v1/namespaces", "").status()).isEqualTo(200);
+        assertThat(sendAs("editor", "PUT", ORDERS, "a: 2\n").status()).isEqualTo(403);
+        assertThat(sendAs("root", "GET", "/config/v1/namespaces", "").status()).isEqualTo(200);
     }
 
     @Test
     void unchanged_publication_needs_write_permission() {
         String path = "/config/v1/documents/unchanged.yml?namespace=prod";
-        assertThat(as("editor", "PUT", path, "a: 1").status()).isEqualTo(200);
-        assertThat(as("auditor", "PUT", path, "a: 1").status()).isEqualTo(403);
-        assertThat(as("editor", "PUT", path, "a: 1").json().path("version").asLong())
+        assertThat(sendAs("editor", "PUT", path, "a: 1").status()).isEqualTo(200);
+        assertThat(sendAs("auditor", "PUT", path, "a: 1").status()).isEqualTo(403);
+        assertThat(sendAs("editor", "PUT", path, "a: 1").json().path("version").asLong())
                 .isEqualTo(1);
     }
 }

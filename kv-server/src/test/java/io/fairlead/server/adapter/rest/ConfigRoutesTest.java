@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -39,17 +39,17 @@ class ConfigRoutesTest {
         member.close();
     }
 
-    private static JsonNode done(String method, String path, String body) {
-        Answer answer = http.send(method, DOCUMENTS + path, body);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer.json();
+    private static JsonNode sendExpectingOk(String method, String path, String body) {
+        HttpResult response = http.send(method, DOCUMENTS + path, body);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response.json();
     }
 
-    private static Answer get(String path, String... headers) {
+    private static HttpResult get(String path, String... headers) {
         return http.send("GET", DOCUMENTS + path, "", headers);
     }
 
-    private static void store(String key, String value) {
+    private static void putConfigKey(String key, String value) {
         var unused = member.kv()
                 .put(PutRequest.newBuilder()
                         .setKey(TestMember.utf8("@sys/config/" + key))
@@ -58,39 +58,43 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void a_name_that_spring_clients_will_not_find_is_noted() {
-        assertThat(done("PUT", "upper.YML", "a: 1").path("note").asText()).contains("lower case");
-        assertThat(done("PUT", "lower.yml", "a: 1").has("note")).isFalse();
+    void upper_case_file_extension_gets_a_note_about_spring_clients() {
+        assertThat(sendExpectingOk("PUT", "upper.YML", "a: 1").path("note").asText())
+                .contains("lower case");
+        assertThat(sendExpectingOk("PUT", "lower.yml", "a: 1").has("note")).isFalse();
     }
 
     @Test
     void malformed_records_affect_only_themselves() {
-        done("PUT", "good?namespace=bad", "1");
-        store("bad/doc/DEFAULT_GROUP/no-action", "{\"current\":{\"number\":1,\"type\":\"text\",\"content\":\"\"}}");
-        store("bad/doc/DEFAULT_GROUP/garbage", "null");
-        store("bad/doc/no-group", "{}");
-        store("bad/history/DEFAULT_GROUP/good/" + Long.MAX_VALUE, "{}");
-        store("bad%z/doc/g/d", "{}");
-        store("b", "{}");
+        sendExpectingOk("PUT", "good?namespace=bad", "1");
+        putConfigKey(
+                "bad/doc/DEFAULT_GROUP/no-action", "{\"current\":{\"number\":1,\"type\":\"text\",\"content\":\"\"}}");
+        putConfigKey("bad/doc/DEFAULT_GROUP/garbage", "null");
+        putConfigKey("bad/doc/no-group", "{}");
+        putConfigKey("bad/history/DEFAULT_GROUP/good/" + Long.MAX_VALUE, "{}");
+        putConfigKey("bad%z/doc/g/d", "{}");
+        putConfigKey("b", "{}");
 
         assertThat(http.send("GET", "/config/v1/documents?namespace=bad").json().findValuesAsText("document"))
                 .containsExactly("good");
         assertThat(http.send("GET", "/config/v1/namespaces").body())
                 .contains("\"bad\"")
                 .doesNotContain("%z", "\"b\"");
-        assertThat(done("PUT", "good?namespace=bad", "2").get("version").asLong())
+        assertThat(sendExpectingOk("PUT", "good?namespace=bad", "2")
+                        .get("version")
+                        .asLong())
                 .isEqualTo(2);
         assertThat(get("good/history?namespace=bad").json().get("versions")).hasSize(2);
         assertThat(get("garbage?namespace=bad").body()).contains("malformed");
-        done("DELETE", "garbage?namespace=bad", "");
-        done("PUT", "no-action?namespace=bad", "repaired");
+        sendExpectingOk("DELETE", "garbage?namespace=bad", "");
+        sendExpectingOk("PUT", "no-action?namespace=bad", "repaired");
         assertThat(get("no-action?namespace=bad").body()).isEqualTo("repaired");
     }
 
     @Test
-    void a_list_of_several_pages_is_complete() {
+    void list_of_several_pages_is_complete() {
         for (String name : List.of("a", "b", "c")) {
-            done("PUT", name + "?namespace=pages", "x".repeat(140_000));
+            sendExpectingOk("PUT", name + "?namespace=pages", "x".repeat(140_000));
         }
 
         assertThat(http.send("GET", "/config/v1/documents?namespace=pages")
@@ -100,11 +104,11 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void what_is_published_is_read_with_who_when_and_why() {
-        JsonNode published = done("PUT", "orders.yml?comment=first%20try", "port: 80\n");
+    void published_document_is_readable_with_its_address_time_and_comment() {
+        JsonNode published = sendExpectingOk("PUT", "orders.yml?comment=first%20try", "port: 80\n");
 
         assertThat(published.get("version").asInt()).isEqualTo(1);
-        Answer read = get("orders.yml");
+        HttpResult read = get("orders.yml");
         assertThat(read.body()).isEqualTo("port: 80\n");
         assertThat(read.headers().firstValue("content-type")).contains("application/yaml; charset=utf-8");
         assertThat(read.headers().firstValue("etag")).contains("\"1\"");
@@ -116,9 +120,9 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void namespaces_and_groups_keep_documents_apart() {
-        done("PUT", "same.json?namespace=apart", "{\"of\":\"namespace\"}");
-        done("PUT", "same.json?namespace=apart&group=b", "{\"of\":\"group\"}");
+    void namespaces_and_groups_isolate_documents_with_the_same_name() {
+        sendExpectingOk("PUT", "same.json?namespace=apart", "{\"of\":\"namespace\"}");
+        sendExpectingOk("PUT", "same.json?namespace=apart&group=b", "{\"of\":\"group\"}");
 
         assertThat(get("same.json?namespace=apart").body()).contains("namespace");
         assertThat(get("same.json?namespace=apart&group=b").body()).contains("group");
@@ -137,12 +141,14 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void versions_are_compared_and_gone_back_to() {
-        done("PUT", "changed.yml", "a: 1\nb: 2\n");
-        done("PUT", "changed.yml", "a: 1\nb: 3\n");
+    void versions_can_be_diffed_and_rolled_back() {
+        sendExpectingOk("PUT", "changed.yml", "a: 1\nb: 2\n");
+        sendExpectingOk("PUT", "changed.yml", "a: 1\nb: 3\n");
 
         assertThat(get("changed.yml/diff").body()).contains("-b: 2\n+b: 3\n");
-        assertThat(done("POST", "changed.yml/rollback?to=1", "").get("comment").asText())
+        assertThat(sendExpectingOk("POST", "changed.yml/rollback?to=1", "")
+                        .get("comment")
+                        .asText())
                 .isEqualTo("rolled back to version 1");
         assertThat(get("changed.yml").body()).isEqualTo("a: 1\nb: 2\n");
         assertThat(get("changed.yml/diff?from=1&to=3").body()).isEmpty();
@@ -150,22 +156,25 @@ class ConfigRoutesTest {
 
     @Test
     void history_outlives_deletion_and_compaction() {
-        done("PUT", "lost.toml", "a = 1\n");
-        long revision =
-                done("DELETE", "lost.toml?comment=oops", "").get("revision").asLong();
+        sendExpectingOk("PUT", "lost.toml", "a = 1\n");
+        long revision = sendExpectingOk("DELETE", "lost.toml?comment=oops", "")
+                .get("revision")
+                .asLong();
         member.kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
 
         assertThat(get("lost.toml").status()).isEqualTo(404);
         assertThat(get("lost.toml/history").json().findValuesAsText("action")).containsExactly("deleted", "published");
         assertThat(get("lost.toml/history/1").body()).isEqualTo("a = 1\n");
-        assertThat(done("POST", "lost.toml/rollback?to=1", "").get("version").asInt())
+        assertThat(sendExpectingOk("POST", "lost.toml/rollback?to=1", "")
+                        .get("version")
+                        .asInt())
                 .isEqualTo(3);
         assertThat(get("lost.toml").body()).isEqualTo("a = 1\n");
     }
 
     @Test
-    void the_last_hundred_versions_are_kept() {
-        IntStream.rangeClosed(1, 102).forEach(i -> done("PUT", "busy.txt", "text " + i));
+    void last_hundred_versions_are_kept() {
+        IntStream.rangeClosed(1, 102).forEach(i -> sendExpectingOk("PUT", "busy.txt", "text " + i));
 
         List<String> versions = get("busy.txt/history").json().findValuesAsText("version");
         assertThat(versions).hasSize(100).startsWith("102").endsWith("3");
@@ -173,23 +182,23 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void of_two_editors_the_second_is_told() {
-        done("PUT", "edited.yml?known=0", "a: 1\n");
+    void publication_based_on_an_outdated_version_gets_409() {
+        sendExpectingOk("PUT", "edited.yml?known=0", "a: 1\n");
 
         assertThat(http.send("PUT", DOCUMENTS + "edited.yml?known=0", "a: 2\n").status())
                 .isEqualTo(409);
-        done("PUT", "edited.yml?known=1", "a: first\n");
-        Answer second = http.send("PUT", DOCUMENTS + "edited.yml", "a: second\n", "if-match", "\"1\"");
+        sendExpectingOk("PUT", "edited.yml?known=1", "a: first\n");
+        HttpResult second = http.send("PUT", DOCUMENTS + "edited.yml", "a: second\n", "if-match", "\"1\"");
         assertThat(second.status()).isEqualTo(409);
         assertThat(second.body()).contains("edited.yml is now at version 2");
         assertThat(get("edited.yml").body()).isEqualTo("a: first\n");
     }
 
     @Test
-    void of_two_who_edit_a_gray_release_the_second_is_told() {
-        done("PUT", "tried.yml", "a: 1\n");
-        done("PUT", "tried.yml/gray?label=x&known=0", "a: 2\n");
-        done("PUT", "tried.yml/gray?label=x&known=2", "a: 3\n");
+    void canary_update_based_on_an_outdated_version_gets_409() {
+        sendExpectingOk("PUT", "tried.yml", "a: 1\n");
+        sendExpectingOk("PUT", "tried.yml/gray?label=x&known=0", "a: 2\n");
+        sendExpectingOk("PUT", "tried.yml/gray?label=x&known=2", "a: 3\n");
 
         for (String path : List.of("tried.yml/gray?label=x&known=2", "tried.yml/gray?label=x&known=0")) {
             assertThat(http.send("PUT", DOCUMENTS + path, "a: 4\n").body()).contains("tried.yml is now at version 3");
@@ -198,11 +207,11 @@ class ConfigRoutesTest {
                         .status())
                 .isEqualTo(409);
         assertThat(get("tried.yml?label=x").body()).isEqualTo("a: 3\n");
-        done("PUT", "tried.yml?known=1", "a: 5\n");
+        sendExpectingOk("PUT", "tried.yml?known=1", "a: 5\n");
     }
 
     @Test
-    void of_many_who_publish_at_once_none_is_lost() {
+    void exactly_one_concurrent_conditional_publication_succeeds() {
         List<Integer> statuses = IntStream.range(0, 8)
                 .mapToObj(i -> CompletableFuture.supplyAsync(
                         () -> http.send("PUT", DOCUMENTS + "raced.txt?known=0", "text " + i)
@@ -217,31 +226,33 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void a_gray_release_is_for_those_whom_its_rule_names() {
-        done("PUT", "gray.yml", "a: all\n");
-        done("PUT", "gray.yml/gray?label=canary&address=10.1.0.0/16", "a: some\n");
+    void canary_release_reaches_only_clients_that_match_its_rule() {
+        sendExpectingOk("PUT", "gray.yml", "a: all\n");
+        sendExpectingOk("PUT", "gray.yml/gray?label=canary&address=10.1.0.0/16", "a: some\n");
 
         assertThat(get("gray.yml").body()).isEqualTo("a: all\n");
         assertThat(get("gray.yml?label=canary").body()).isEqualTo("a: some\n");
         assertThat(get("gray.yml", "x-config-labels", "blue, canary").body()).isEqualTo("a: some\n");
 
-        done("PUT", "gray.yml/gray?address=127.0.0.0/8", "a: near\n");
+        sendExpectingOk("PUT", "gray.yml/gray?address=127.0.0.0/8", "a: near\n");
         assertThat(get("gray.yml").body()).isEqualTo("a: near\n");
 
-        done("DELETE", "gray.yml/gray", "");
+        sendExpectingOk("DELETE", "gray.yml/gray", "");
         assertThat(get("gray.yml?label=canary").body()).isEqualTo("a: all\n");
     }
 
     @Test
-    void a_share_of_clients_gets_a_gray_release_until_all_do() {
-        done("PUT", "share.yml", "a: all\n");
-        done("PUT", "share.yml/gray?percent=50", "a: some\n");
-        long some = IntStream.range(0, 100)
+    void percentage_canary_reaches_some_clients_and_all_after_promotion() {
+        sendExpectingOk("PUT", "share.yml", "a: all\n");
+        sendExpectingOk("PUT", "share.yml/gray?percent=50", "a: some\n");
+        long canaryClients = IntStream.range(0, 100)
                 .filter(i -> get("share.yml?client=orders-" + i).body().equals("a: some\n"))
                 .count();
-        assertThat(some).isBetween(25L, 75L);
+        assertThat(canaryClients).isBetween(25L, 75L);
 
-        assertThat(done("POST", "share.yml/gray/promote", "").get("comment").asText())
+        assertThat(sendExpectingOk("POST", "share.yml/gray/promote", "")
+                        .get("comment")
+                        .asText())
                 .isEqualTo("promoted version 2");
         assertThat(get("share.yml?client=anybody").body()).isEqualTo("a: some\n");
         assertThat(http.send("POST", DOCUMENTS + "share.yml/gray/promote").body())
@@ -249,16 +260,16 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void who_waits_is_answered_when_something_else_is_published() {
-        done("PUT", "polled.yml", "a: 1\n");
+    void long_poll_returns_when_a_new_version_is_published() {
+        sendExpectingOk("PUT", "polled.yml", "a: 1\n");
         assertThat(get("polled.yml?known=1&wait=10ms").status()).isEqualTo(304);
         awaitWatchers("polled.yml", 0);
 
-        CompletableFuture<Answer> waiting =
+        CompletableFuture<HttpResult> waiting =
                 CompletableFuture.supplyAsync(() -> get("polled.yml?wait=5m", "if-none-match", "\"1\""));
         awaitWatchers("polled.yml", 1);
         assertThat(waiting).isNotDone();
-        done("PUT", "polled.yml", "a: 2\n");
+        sendExpectingOk("PUT", "polled.yml", "a: 2\n");
 
         assertThat(waiting.join().body()).isEqualTo("a: 2\n");
         awaitWatchers("polled.yml", 0);
@@ -270,41 +281,43 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void who_listens_is_told_of_each_change_and_misses_none_when_coming_back() throws Exception {
-        long begin = done("PUT", "first.yml?namespace=heard", "a: 1\n")
+    void event_stream_delivers_every_change_and_resumes_without_gaps() throws Exception {
+        long begin = sendExpectingOk("PUT", "first.yml?namespace=heard", "a: 1\n")
                 .get("revision")
                 .asLong();
         String last;
-        try (Listener listener = new Listener(member.port(), "/config/v1/events?namespace=heard&after=" + begin)) {
+        try (EventStreamReader listener =
+                new EventStreamReader(member.port(), "/config/v1/events?namespace=heard&after=" + begin)) {
             assertThat(listener.next().name()).isEqualTo("ready");
-            done("PUT", "first.yml?namespace=heard", "a: 2\n");
+            sendExpectingOk("PUT", "first.yml?namespace=heard", "a: 2\n");
             assertThat(listener.next().json().get("version").asInt()).isEqualTo(2);
-            done("DELETE", "first.yml?namespace=heard", "");
-            Listener.Event deleted = listener.next();
+            sendExpectingOk("DELETE", "first.yml?namespace=heard", "");
+            EventStreamReader.Event deleted = listener.next();
             assertThat(deleted.json().get("deleted").asBoolean()).isTrue();
             last = deleted.id();
         }
-        done("PUT", "second.yml?namespace=heard&group=g", "b: 1\n");
+        sendExpectingOk("PUT", "second.yml?namespace=heard&group=g", "b: 1\n");
 
-        try (Listener back = new Listener(
+        try (EventStreamReader resumed = new EventStreamReader(
                 member.port(), "/config/v1/events?namespace=heard&after=" + begin, "last-event-id", last)) {
-            assertThat(back.next().name()).isEqualTo("ready");
-            assertThat(back.next().json().get("document").asText()).isEqualTo("second.yml");
+            assertThat(resumed.next().name()).isEqualTo("ready");
+            assertThat(resumed.next().json().get("document").asText()).isEqualTo("second.yml");
         }
     }
 
     @ParameterizedTest(name = "after revision {0}")
     @ValueSource(longs = {1, Long.MAX_VALUE})
-    void who_has_missed_changes_that_are_not_kept_is_told_so(long known) throws Exception {
-        long now =
-                done("PUT", "late.yml?namespace=late", "a: 1\n").get("revision").asLong();
+    void event_stream_sends_reset_for_a_compacted_or_future_revision(long known) throws Exception {
+        long now = sendExpectingOk("PUT", "late.yml?namespace=late", "a: 1\n")
+                .get("revision")
+                .asLong();
         member.kv().compact(CompactionRequest.newBuilder().setRevision(now).build());
 
-        try (Listener listener =
-                new Listener(member.port(), "/config/v1/documents/late.yml/events?namespace=late&after=" + known)) {
+        try (EventStreamReader listener = new EventStreamReader(
+                member.port(), "/config/v1/documents/late.yml/events?namespace=late&after=" + known)) {
             assertThat(listener.next().name()).isEqualTo("ready");
             assertThat(listener.next().name()).isEqualTo("reset");
-            done("PUT", "late.yml?namespace=late", "a: 2\n");
+            sendExpectingOk("PUT", "late.yml?namespace=late", "a: 2\n");
             assertThat(listener.next().json().get("action").asText()).isEqualTo("published");
         }
     }
@@ -319,34 +332,34 @@ class ConfigRoutesTest {
                 "a.properties | a=1\\nb=C:\\users | invalid properties: line 2, column 5",
                 "a?type=json  | a: 1              | invalid json: line 1, column 1"
             })
-    void a_text_that_is_not_what_its_name_says_is_refused_with_its_place(String path, String text, String problem) {
-        Answer answer = http.send("PUT", DOCUMENTS + path, text.replace("\\n", "\n"));
+    void syntax_error_is_rejected_with_its_line_and_column(String path, String text, String problem) {
+        HttpResult response = http.send("PUT", DOCUMENTS + path, text.replace("\\n", "\n"));
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().get("error").asText()).startsWith(problem);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().get("error").asText()).startsWith(problem);
     }
 
     @ParameterizedTest
     @CsvSource({"UTF-8, EFBBBF", "UTF-16LE, FFFE", "UTF-16BE, FEFF", "UTF-16LE, ''", "GBK, ''"})
-    void files_are_the_text_that_was_saved(String charset, String mark) {
+    void uploaded_file_is_decoded_in_its_detected_charset(String charset, String mark) {
         String text = "# 订单服务\r\nname: 张三\r\n";
         byte[] saved = text.getBytes(Charset.forName(charset));
         byte[] begin = java.util.HexFormat.of().parseHex(mark);
         byte[] file = java.util.Arrays.copyOf(begin, begin.length + saved.length);
         System.arraycopy(saved, 0, file, begin.length, saved.length);
 
-        Answer answer = http.send("PUT", DOCUMENTS + "saved.yml", file);
+        HttpResult response = http.send("PUT", DOCUMENTS + "saved.yml", file);
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
         assertThat(get("saved.yml").body()).isEqualTo(text);
     }
 
     @Test
-    void names_are_data_whatever_is_in_them() {
+    void special_characters_in_names_are_preserved() {
         String name = "a%2Fb%22%3Cscript%3Ealert(1)%3C%2Fscript%3E%25";
-        done("PUT", name + "?namespace=n%2Fs&group=g%22&type=text", "<script>alert(2)</script>");
+        sendExpectingOk("PUT", name + "?namespace=n%2Fs&group=g%22&type=text", "<script>alert(2)</script>");
 
-        Answer read = get(name + "?namespace=n%2Fs&group=g%22");
+        HttpResult read = get(name + "?namespace=n%2Fs&group=g%22");
         assertThat(read.body()).isEqualTo("<script>alert(2)</script>");
         assertThat(read.headers().firstValue("content-type")).contains("text/plain; charset=utf-8");
         assertThat(read.headers().firstValue("x-content-type-options")).contains("nosniff");
@@ -356,16 +369,16 @@ class ConfigRoutesTest {
     }
 
     @Test
-    void a_text_that_is_too_long_is_refused_and_changes_nothing() {
-        Answer answer = http.send("PUT", DOCUMENTS + "long.txt", "x".repeat(3 << 20));
+    void text_that_is_too_long_is_refused_and_changes_nothing() {
+        HttpResult response = http.send("PUT", DOCUMENTS + "long.txt", "x".repeat(3 << 20));
 
-        assertThat(answer.status()).isEqualTo(413);
+        assertThat(response.status()).isEqualTo(413);
         assertThat(get("long.txt").status()).isEqualTo(404);
-        assertThat(answer.body()).contains("document too large", "2621440 bytes");
+        assertThat(response.body()).contains("document too large", "2621440 bytes");
     }
 
     @Test
-    void what_is_wrong_is_said() {
+    void invalid_requests_get_descriptive_errors() {
         assertThat(get("nothing.yml").body())
                 .contains("document nothing.yml not found in group DEFAULT_GROUP of namespace public");
         assertThat(get("nothing.yml/history").status()).isEqualTo(404);

@@ -6,10 +6,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.HttpTester.Events;
-import io.fairlead.server.Teams;
+import io.fairlead.server.HttpTester.EventStream;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import java.io.IOException;
@@ -32,17 +32,17 @@ class ConfigTeamsTest {
 
     private static TestMember member;
     private static HttpTester http;
-    private static Teams teams;
+    private static AuthFixture teams;
 
     @BeforeAll
     static void start() throws IOException {
         member = new TestMember("--bcrypt-cost=4");
         http = new HttpTester(member.port());
-        teams = Teams.enable(http);
-        user("orders", "write document orders*");
-        user("billing", "write document billing*");
-        user("reader", "read document orders.yml");
-        user("stranger");
+        teams = AuthFixture.enableAuth(http);
+        addUser("orders", "write document orders*");
+        addUser("billing", "write document billing*");
+        addUser("reader", "read document orders.yml");
+        addUser("stranger");
         publish("application.yml", "shared: 1");
         publish("orders.yml", "pool: 1");
         publish("billing.yml", "secret: 1");
@@ -54,27 +54,27 @@ class ConfigTeamsTest {
         member.close();
     }
 
-    private static void user(String name, String... grants) {
-        TOKENS.put(name, teams.user(name, grants).token(name, name));
+    private static void addUser(String name, String... grants) {
+        TOKENS.put(name, teams.addUser(name, grants).createToken(name, name));
     }
 
-    private static String[] header(String user) {
-        return Teams.bearer(requireNonNull(TOKENS.get(user)));
+    private static String[] authorizationHeader(String user) {
+        return AuthFixture.bearer(requireNonNull(TOKENS.get(user)));
     }
 
-    private static Answer as(String user, String method, String path, String body) {
-        return http.send(method, path, body, header(user));
+    private static HttpResult sendAs(String user, String method, String path, String body) {
+        return http.send(method, path, body, authorizationHeader(user));
     }
 
-    private static Answer get(String user, String path) {
-        return as(user, "GET", path, "");
+    private static HttpResult get(String user, String path) {
+        return sendAs(user, "GET", path, "");
     }
 
     private static JsonNode publish(String document, String content) {
-        return teams.call("PUT", DOCUMENTS + document, content).json();
+        return teams.sendAsRoot("PUT", DOCUMENTS + document, content).json();
     }
 
-    private static List<String> documents(Answer list) {
+    private static List<String> documentNames(HttpResult list) {
         assertThat(list.status()).as(list.body()).isEqualTo(200);
         return list.json().findValuesAsText("document");
     }
@@ -87,8 +87,8 @@ class ConfigTeamsTest {
         return "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value));
     }
 
-    private static String stored(String key) {
-        JsonNode found = teams.call("POST", "/v3/kv/range", "{\"key\":\"%s\"}".formatted(base64(key)))
+    private static String readStoredValue(String key) {
+        JsonNode found = teams.sendAsRoot("POST", "/v3/kv/range", "{\"key\":\"%s\"}".formatted(base64(key)))
                 .json();
         return new String(Base64.getDecoder().decode(found.at("/kvs/0/value").asText()), UTF_8);
     }
@@ -97,10 +97,10 @@ class ConfigTeamsTest {
     void lists_contain_only_readable_documents_and_namespaces() {
         long revision = publish("orders-listed.yml", "a: 1").get("revision").asLong();
 
-        assertThat(documents(get("billing", "/config/v1/documents"))).containsExactly("billing.yml");
-        assertThat(documents(get("reader", "/config/v1/documents"))).containsExactly("orders.yml");
-        assertThat(documents(get("stranger", "/config/v1/documents"))).isEmpty();
-        assertThat(documents(get("orders", "/config/v1/documents?revision=" + (revision - 1))))
+        assertThat(documentNames(get("billing", "/config/v1/documents"))).containsExactly("billing.yml");
+        assertThat(documentNames(get("reader", "/config/v1/documents"))).containsExactly("orders.yml");
+        assertThat(documentNames(get("stranger", "/config/v1/documents"))).isEmpty();
+        assertThat(documentNames(get("orders", "/config/v1/documents?revision=" + (revision - 1))))
                 .contains("orders.yml")
                 .doesNotContain("orders-listed.yml", "billing.yml");
         assertThat(get("billing", "/config/v1/namespaces").json().get("namespaces"))
@@ -110,139 +110,140 @@ class ConfigTeamsTest {
     }
 
     @Test
-    void a_list_of_several_pages_covers_every_grant() {
-        user("paged", "read document a* pages", "read document c pages", "read document e* pages");
+    void list_of_several_pages_covers_every_grant() {
+        addUser("paged", "read document a* pages", "read document c pages", "read document e* pages");
         for (String name : List.of("a1", "a2", "a3", "b", "c", "c2", "e1", "e2", "f")) {
             publish(name + "?namespace=pages", "x".repeat(100_000));
         }
 
-        assertThat(documents(get("paged", "/config/v1/documents?namespace=pages")))
+        assertThat(documentNames(get("paged", "/config/v1/documents?namespace=pages")))
                 .containsExactly("a1", "a2", "a3", "c", "e1", "e2");
     }
 
     @Test
     void one_write_grant_on_a_document_allows_every_edit() {
-        user("single", "write document single.txt");
+        addUser("single", "write document single.txt");
         String path = DOCUMENTS + "single.txt";
 
         assertThat(List.of(
-                        as("single", "PUT", path, "1"),
-                        as("single", "PUT", path, "2"),
+                        sendAs("single", "PUT", path, "1"),
+                        sendAs("single", "PUT", path, "2"),
                         get("single", path + "/diff"),
-                        as("single", "POST", path + "/rollback?to=1", ""),
-                        as("single", "PUT", path + "/gray?percent=5", "3"),
-                        as("single", "DELETE", path + "/gray", ""),
-                        as("single", "PUT", path + "/gray?percent=5", "4"),
-                        as("single", "POST", path + "/gray/promote", ""),
-                        as(
+                        sendAs("single", "POST", path + "/rollback?to=1", ""),
+                        sendAs("single", "PUT", path + "/gray?percent=5", "3"),
+                        sendAs("single", "DELETE", path + "/gray", ""),
+                        sendAs("single", "PUT", path + "/gray?percent=5", "4"),
+                        sendAs("single", "POST", path + "/gray/promote", ""),
+                        sendAs(
                                 "single",
                                 "POST",
                                 "/registry/v1/releases",
                                 "{\"documents\":[{\"name\":\"single.txt\",\"content\":\"5\",\"type\":\"text\"}]}"),
-                        as("single", "DELETE", path + "?client=root", "")))
-                .allSatisfy(
-                        answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(200));
+                        sendAs("single", "DELETE", path + "?client=root", "")))
+                .allSatisfy(response ->
+                        assertThat(response.status()).as(response.body()).isEqualTo(200));
         assertThat(get("single", path + "/history").json().findValuesAsText("user"))
                 .hasSize(9)
                 .containsOnly("single");
     }
 
     @Test
-    void a_refusal_does_not_depend_on_whether_the_document_exists() {
+    void permission_error_does_not_reveal_whether_the_document_exists() {
         for (String read : List.of("", "/history", "/history/1", "/readers")) {
             assertThat(get("reader", DOCUMENTS + "orders.yml" + read).status())
                     .as(read)
                     .isEqualTo(200);
         }
         for (String read : List.of("", "?known=1&wait=1m", "/events", "/history", "/history/1", "/diff", "/readers")) {
-            Answer existing = get("orders", DOCUMENTS + "billing.yml" + read);
+            HttpResult existing = get("orders", DOCUMENTS + "billing.yml" + read);
             assertThat(existing.status()).as(read).isEqualTo(403);
             assertThat(get("orders", DOCUMENTS + "billing-missing.yml" + read).body())
                     .isEqualTo(existing.body());
         }
         for (String user : List.of("reader", "billing")) {
             assertThat(List.of(
-                            as(user, "DELETE", DOCUMENTS + "orders.yml?known=99", ""),
-                            as(user, "DELETE", DOCUMENTS + "orders.yml/gray", ""),
-                            as(user, "POST", DOCUMENTS + "orders.yml/gray/promote", ""),
-                            as(user, "POST", DOCUMENTS + "orders.yml/rollback?to=99", "")))
-                    .extracting(Answer::status)
+                            sendAs(user, "DELETE", DOCUMENTS + "orders.yml?known=99", ""),
+                            sendAs(user, "DELETE", DOCUMENTS + "orders.yml/gray", ""),
+                            sendAs(user, "POST", DOCUMENTS + "orders.yml/gray/promote", ""),
+                            sendAs(user, "POST", DOCUMENTS + "orders.yml/rollback?to=99", "")))
+                    .extracting(HttpResult::status)
                     .containsOnly(403);
         }
     }
 
     @Test
-    void an_event_stream_follows_the_current_permissions() throws Exception {
-        user("watcher", "read document a live");
-        teams.role("second", "read document b live");
+    void event_stream_follows_the_current_permissions() throws Exception {
+        addUser("watcher", "read document a live");
+        teams.addRole("second", "read document b live");
         String membership = "{\"name\":\"watcher\",\"role\":\"%s\"}";
-        try (Events events = http.events("/config/v1/events?namespace=live", header("watcher"))) {
+        try (EventStream events =
+                http.openEventStream("/config/v1/events?namespace=live", authorizationHeader("watcher"))) {
             assertThat(events.next().kind()).isEqualTo("ready");
             publish("b?namespace=live", "1");
             publish("a?namespace=live", "1");
             assertThat(events.next().json().get("document").asText()).isEqualTo("a");
-            assertThat(teams.call("GET", DOCUMENTS + "a/readers?namespace=live", "")
+            assertThat(teams.sendAsRoot("GET", DOCUMENTS + "a/readers?namespace=live", "")
                             .body())
                     .contains("\"watcher\"");
-            assertThat(teams.call("GET", DOCUMENTS + "b/readers?namespace=live", "")
+            assertThat(teams.sendAsRoot("GET", DOCUMENTS + "b/readers?namespace=live", "")
                             .body())
                     .doesNotContain("\"watcher\"");
 
-            teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"watcher\",\"role\":\"second\"}");
-            teams.call("POST", "/v3/auth/user/revoke", membership.formatted("watcher"));
+            teams.sendAsRoot("POST", "/v3/auth/user/grant", "{\"user\":\"watcher\",\"role\":\"second\"}");
+            teams.sendAsRoot("POST", "/v3/auth/user/revoke", membership.formatted("watcher"));
             publish("a?namespace=live", "2");
             publish("b?namespace=live", "2");
             assertThat(events.next().json().get("document").asText()).isEqualTo("b");
 
-            teams.call("POST", "/v3/auth/user/revoke", membership.formatted("second"));
+            teams.sendAsRoot("POST", "/v3/auth/user/revoke", membership.formatted("second"));
             assertThat(events.next().kind()).isEqualTo("end");
         }
     }
 
     @Test
-    void a_long_poll_counts_as_a_watch_and_ends_with_its_token() throws Exception {
-        user("poller", "read document polled");
-        teams.call("POST", "/v3/kv/put", keyValue("@sys/limits/user/poller", "watches=1"));
+    void long_poll_counts_as_a_watch_and_ends_with_its_token() throws Exception {
+        addUser("poller", "read document polled");
+        teams.sendAsRoot("POST", "/v3/kv/put", keyValue("@sys/limits/user/poller", "watches=1"));
         publish("polled", "1");
         String poll = DOCUMENTS + "polled?known=1&wait=1m";
-        CompletableFuture<Answer> waiting = CompletableFuture.supplyAsync(() -> get("poller", poll));
-        eventually(() -> assertThat(
-                        teams.call("GET", DOCUMENTS + "polled/readers", "").body())
+        CompletableFuture<HttpResult> waiting = CompletableFuture.supplyAsync(() -> get("poller", poll));
+        eventually(() -> assertThat(teams.sendAsRoot("GET", DOCUMENTS + "polled/readers", "")
+                        .body())
                 .contains("\"poller\""));
 
         assertThat(get("poller", poll).status()).isEqualTo(429);
 
-        teams.call("DELETE", "/auth/v1/tokens/poller", "");
+        teams.sendAsRoot("DELETE", "/auth/v1/tokens/poller", "");
         assertThat(waiting.get(1, TimeUnit.MINUTES).status()).isEqualTo(401);
     }
 
     @Test
     void event_streams_over_the_watch_limit_get_429_until_a_revoked_token_frees_its_slot() throws Exception {
-        user("limited", "read document idle", "read service idle");
-        teams.call("POST", "/v3/kv/put", keyValue("@sys/limits/user/limited", "watches=1"));
-        String token = teams.token("limited-second", "limited");
+        addUser("limited", "read document idle", "read service idle");
+        teams.sendAsRoot("POST", "/v3/kv/put", keyValue("@sys/limits/user/limited", "watches=1"));
+        String token = teams.createToken("limited-second", "limited");
         String[] headers = {"Authorization", "Bearer " + token, "Accept", "text/event-stream"};
-        try (Events events = http.events(DOCUMENTS + "idle/events", header("limited"))) {
+        try (EventStream events = http.openEventStream(DOCUMENTS + "idle/events", authorizationHeader("limited"))) {
             for (String path : List.of(DOCUMENTS + "idle/events", "/config/v1/events", "/registry/v1/events")) {
-                Answer refused = http.send("GET", path, "", headers);
-                assertThat(refused.status()).as(path).isEqualTo(429);
-                assertThat(refused.body()).contains("limited", "watches");
+                HttpResult rejected = http.send("GET", path, "", headers);
+                assertThat(rejected.status()).as(path).isEqualTo(429);
+                assertThat(rejected.body()).contains("limited", "watches");
             }
 
-            teams.call("DELETE", "/auth/v1/tokens/limited", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/tokens/limited", "");
             assertThat(events.next().kind()).isEqualTo("ready");
             assertThat(events.next().kind()).isEqualTo("end");
         }
-        try (Events events = http.events("/config/v1/events", Teams.bearer(token))) {
+        try (EventStream events = http.openEventStream("/config/v1/events", AuthFixture.bearer(token))) {
             assertThat(events.next().kind()).isEqualTo("ready");
         }
     }
 
     @Test
-    void a_stream_asks_for_credentials_when_its_anonymous_role_is_removed() throws Exception {
-        teams.role("visitors", "read service idle").anonymous("http", "visitors");
-        try (Events events = http.events("/registry/v1/events")) {
-            teams.call("DELETE", "/auth/v1/anonymous/http", "");
+    void stream_asks_for_credentials_when_its_anonymous_role_is_removed() throws Exception {
+        teams.addRole("visitors", "read service idle").setAnonymousRole("http", "visitors");
+        try (EventStream events = http.openEventStream("/registry/v1/events")) {
+            teams.sendAsRoot("DELETE", "/auth/v1/anonymous/http", "");
 
             assertThat(events.next().data().strip())
                     .isEqualTo(http.send("GET", "/registry/v1/services").body().strip());
@@ -250,9 +251,9 @@ class ConfigTeamsTest {
     }
 
     @Test
-    void spring_leaves_out_unreadable_documents_but_needs_one_of_its_own() {
-        user("shared", "read document application*");
-        assertThat(teams.call("GET", "/spring/orders,billing-default.properties", "")
+    void spring_omits_unreadable_documents_but_requires_a_readable_application_document() {
+        addUser("shared", "read document application*");
+        assertThat(teams.sendAsRoot("GET", "/spring/orders,billing-default.properties", "")
                         .body())
                 .contains("shared", "pool", "secret");
 
@@ -271,17 +272,17 @@ class ConfigTeamsTest {
 
     @Test
     void spring_refuses_a_caller_whose_grant_covers_only_profiles_without_documents() {
-        user("profiles", "read document orders-*", "read document absent-*", "read document application*");
+        addUser("profiles", "read document orders-*", "read document absent-*", "read document application*");
 
-        Answer refused = get("profiles", "/spring/orders/default");
-        assertThat(refused.status()).isEqualTo(403);
-        assertThat(get("profiles", "/spring/absent/default").body()).isEqualTo(refused.body());
+        HttpResult rejected = get("profiles", "/spring/orders/default");
+        assertThat(rejected.status()).isEqualTo(403);
+        assertThat(get("profiles", "/spring/absent/default").body()).isEqualTo(rejected.body());
         assertThat(get("profiles", "/spring/orders-new/default").status()).isEqualTo(200);
 
         publish("orders-eu.yml?namespace=profiles", "region: eu");
         teams.grant("profiles", "read document orders-* profiles");
         assertThat(get("profiles", "/spring/orders/eu/profiles").body()).contains("region");
-        teams.call("DELETE", DOCUMENTS + "orders-eu.yml?namespace=profiles", "");
+        teams.sendAsRoot("DELETE", DOCUMENTS + "orders-eu.yml?namespace=profiles", "");
     }
 
     @Test
@@ -289,7 +290,7 @@ class ConfigTeamsTest {
         publish("orders.yml?namespace=imports", "spring.config.import: optional:other.yml");
         publish("orders-eu.yml?namespace=imports", "spring.config.import: other.yml");
         publish("other.yml?namespace=imports", "hidden: true");
-        user("importer", "read document orders* imports");
+        addUser("importer", "read document orders* imports");
 
         assertThat(get("orders", "/spring/orders/default/main").body()).contains("pool");
         assertThat(get("orders", "/spring/orders/default/feature").status()).isEqualTo(404);
@@ -302,7 +303,7 @@ class ConfigTeamsTest {
                     .isEqualTo(403);
         }
         List.of("orders.yml", "orders-eu.yml", "other.yml")
-                .forEach(name -> teams.call("DELETE", DOCUMENTS + name + "?namespace=imports", ""));
+                .forEach(name -> teams.sendAsRoot("DELETE", DOCUMENTS + name + "?namespace=imports", ""));
     }
 
     @Test
@@ -317,9 +318,9 @@ class ConfigTeamsTest {
     }
 
     @Test
-    void an_anonymous_role_applies_only_to_its_protocol_and_without_credentials() {
+    void anonymous_role_applies_only_to_its_protocol_and_without_credentials() {
         assertThat(http.send("GET", "/spring/orders/default").status()).isEqualTo(401);
-        teams.anonymous("spring-config", "reader");
+        teams.setAnonymousRole("spring-config", "reader");
 
         assertThat(http.send("GET", "/spring/orders/default").body()).contains("pool");
         assertThat(http.send("GET", "/spring/billing/default").status()).isEqualTo(401);
@@ -328,47 +329,54 @@ class ConfigTeamsTest {
                 .isEqualTo(401);
         assertThat(http.send("GET", "/config/v1/documents").status()).isEqualTo(401);
 
-        teams.anonymous("http", "reader");
-        assertThat(documents(http.send("GET", "/config/v1/documents"))).containsExactly("orders.yml");
+        teams.setAnonymousRole("http", "reader");
+        assertThat(documentNames(http.send("GET", "/config/v1/documents"))).containsExactly("orders.yml");
         assertThat(http.send("GET", "/config/v1/events?namespace=hidden").status())
                 .isEqualTo(401);
         assertThat(http.send("DELETE", DOCUMENTS + "orders.yml").status()).isEqualTo(401);
     }
 
     @Test
-    void the_etcd_api_cannot_forge_an_author_or_a_version() {
+    void etcd_api_cannot_forge_an_author_or_a_version() {
         String document = "@sys/config/public/doc/DEFAULT_GROUP/orders-direct";
         String history = "@sys/config/public/history/DEFAULT_GROUP/orders-direct/";
         publish("orders-direct", "by root");
-        String byRoot = stored(document);
+        String byRoot = readStoredValue(document);
         String own = byRoot.replace("\"user\":\"root\"", "\"user\":\"orders\"");
-        String version = stored(history + "0000000001");
+        String version = readStoredValue(history + "0000000001");
 
-        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(history + "0000000001", version))
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(history + "0000000001", version))
                         .body())
                 .contains("only the root role may write the history");
-        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(document, byRoot.replace("by root", "forged")))
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(document, byRoot.replace("by root", "forged")))
                         .body())
                 .contains("must name its writer");
-        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(document, own)).body())
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(document, own))
+                        .body())
                 .contains("has a different version 1");
-        teams.call("POST", "/v3/lease/grant", "{\"ID\":\"%d\",\"TTL\":600}".formatted(0x1000000000L));
+        teams.sendAsRoot("POST", "/v3/lease/grant", "{\"ID\":\"%d\",\"TTL\":600}".formatted(0x1000000000L));
         String campaign = "{\"name\":\"%s\",\"lease\":\"%d\",\"value\":\"%s\"}"
                 .formatted(base64(history.substring(0, history.length() - 1)), 0x1000000000L, base64(version));
-        assertThat(as("orders", "POST", "/v3/election/campaign", campaign).body())
+        assertThat(sendAs("orders", "POST", "/v3/election/campaign", campaign).body())
                 .contains("permission denied");
 
         for (String range : List.of(
                 "{\"key\":\"%s\"}".formatted(base64(history + "0000000001")),
                 "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64(history), base64(history + "z")))) {
-            assertThat(as("orders", "POST", "/v3/kv/deleterange", range).body()).contains("deleting the history");
+            assertThat(sendAs("orders", "POST", "/v3/kv/deleterange", range).body())
+                    .contains("deleting the history");
         }
-        assertThat(as("orders", "POST", "/v3/kv/deleterange", "{\"key\":\"%s\"}".formatted(base64(document + "-other")))
+        assertThat(sendAs(
+                                "orders",
+                                "POST",
+                                "/v3/kv/deleterange",
+                                "{\"key\":\"%s\"}".formatted(base64(document + "-other")))
                         .status())
                 .isEqualTo(200);
 
         String next = own.replace("\"number\":1", "\"number\":2");
-        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(document, next)).status())
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(document, next))
+                        .status())
                 .isEqualTo(200);
         assertThat(publish("orders-direct", "by root again").get("version").asLong())
                 .isEqualTo(3);

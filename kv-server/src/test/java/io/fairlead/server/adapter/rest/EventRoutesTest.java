@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Event;
-import io.fairlead.server.HttpTester.Events;
+import io.fairlead.server.HttpTester.EventStream;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
@@ -30,24 +30,24 @@ class EventRoutesTest {
         member.close();
     }
 
-    private static long register(String service, String id, String more) {
-        String ttl = more.contains("ttlSeconds") ? "" : ",\"ttlSeconds\":3600";
-        JsonNode answer = http.send(
+    private static long register(String service, String id, String extraFields) {
+        String ttl = extraFields.contains("ttlSeconds") ? "" : ",\"ttlSeconds\":3600";
+        JsonNode response = http.send(
                         "PUT",
                         SERVICES + service + "/instances/" + id,
-                        "{\"host\":\"10.1.0.7\",\"port\":8080" + ttl + more + "}")
+                        "{\"host\":\"10.1.0.7\",\"port\":8080" + ttl + extraFields + "}")
                 .json();
-        return answer.get("revision").asLong();
+        return response.get("revision").asLong();
     }
 
-    private static void leave(String service, String id, String why) {
-        assertThat(http.send("DELETE", SERVICES + service + "/instances/" + id + "?why=" + why)
+    private static void deregister(String service, String id, String reason) {
+        assertThat(http.send("DELETE", SERVICES + service + "/instances/" + id + "?why=" + reason)
                         .status())
                 .isEqualTo(204);
     }
 
     @Test
-    void the_event_of_a_patch_says_what_was_changed() {
+    void patch_event_describes_the_changed_fields() {
         long first = register("patched", "a", "");
         for (String patch : new String[] {
             "{'weight':0.25}", "{'weight':null}", "{'zone':'east'}", "{'weight':3,'metadata':{'a':'b'}}"
@@ -67,11 +67,11 @@ class EventRoutesTest {
     }
 
     @Test
-    void one_asks_later_who_has_left_and_why() {
+    void event_history_records_why_instances_were_removed() {
         long first = register("asked", "a", "");
-        leave("asked", "a", "upgraded");
+        deregister("asked", "a", "upgraded");
         register("asked", "b", ",\"ttlSeconds\":2");
-        member.awaitGone("@sys/registry/instances/public/DEFAULT_GROUP/asked/b");
+        member.awaitKeyDeleted("@sys/registry/instances/public/DEFAULT_GROUP/asked/b");
 
         JsonNode events = http.send("GET", "/registry/v1/events?service=asked&from=" + first)
                 .json()
@@ -90,10 +90,10 @@ class EventRoutesTest {
     }
 
     @Test
-    void who_listens_hears_at_once_and_misses_nothing_when_it_comes_again() throws InterruptedException {
+    void event_stream_delivers_changes_and_resumes_without_gaps() throws InterruptedException {
         String path = "/registry/v1/events?service=heard";
         Event first;
-        try (Events events = http.events(path)) {
+        try (EventStream events = http.openEventStream(path)) {
             register("heard", "a", "");
             register("other", "a", "");
             first = events.next();
@@ -102,8 +102,8 @@ class EventRoutesTest {
         assertThat(first.json().get("instance").get("id").asText()).isEqualTo("a");
 
         register("heard", "b", "");
-        leave("heard", "a", "done");
-        try (Events events = http.events(path, "Last-Event-ID", first.id())) {
+        deregister("heard", "a", "done");
+        try (EventStream events = http.openEventStream(path, "Last-Event-ID", first.id())) {
             assertThat(events.next().json().get("instance").get("id").asText()).isEqualTo("b");
             assertThat(events.next().kind()).isEqualTo("changed");
             Event left = events.next();
@@ -115,13 +115,13 @@ class EventRoutesTest {
     }
 
     @Test
-    void two_moments_are_compared() {
+    void diff_lists_added_removed_and_changed_instances_between_revisions() {
         long before = register("compared", "stays", "");
         register("compared", "leaves", "");
         long from = register("compared", "changes", "");
         http.send("PATCH", SERVICES + "compared/instances/changes", "{\"weight\":5}");
         register("compared", "comes", "");
-        leave("compared", "leaves", "done");
+        deregister("compared", "leaves", "done");
 
         JsonNode diff = http.send("GET", "/registry/v1/diff?service=compared&from=" + from)
                 .json();
@@ -140,7 +140,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void a_group_has_events_and_differences_of_its_own() {
+    void events_and_diffs_can_be_filtered_by_group() {
         long from = register("grouped", "usual", "");
         String path = SERVICES + "grouped/instances/blue?group=blue";
         assertThat(http.send("PUT", path, "{\"host\":\"10.1.0.7\"}").status()).isEqualTo(200);
@@ -156,7 +156,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void what_is_wrong_is_said() {
+    void invalid_requests_get_descriptive_errors() {
         assertThat(http.send("GET", "/registry/v1/events").body()).contains("such as from=10m");
         assertThat(http.send("GET", "/registry/v1/diff").body()).contains("missing parameter 'from'");
         assertThat(http.send("GET", "/registry/v1/events?from=soon").body()).contains("90s, 10m, 2h30m or 1d");

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.ProcessCluster;
-import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,27 +21,28 @@ class FleetSummaryTest {
     private static final String SMS =
             "service_available_instances{service_group=\"DEFAULT_GROUP\",service_name=\"sms\",service_namespace=\"prod\"}";
 
-    private static String instance(String namespace, String service, int id) {
+    private static String instancePath(String namespace, String service, int id) {
         return "/registry/v1/services/" + service + "/instances/" + id + "?namespace=" + namespace;
     }
 
-    private static void fill(HttpTester http) {
-        http.send("PUT", instance("prod", "cart", 1), "{\"host\":\"10.0.0.1\",\"zone\":\"east\",\"ttlSeconds\":0}");
-        http.send("PUT", instance("prod", "cart", 2), "{\"host\":\"10.0.0.2\",\"status\":\"DOWN\",\"ttlSeconds\":0}");
-        http.send("PUT", instance("test", "cart", 1), "{\"host\":\"10.0.0.3\",\"ttlSeconds\":0}");
-        http.send("PUT", instance("prod", "sms", 1), "{\"host\":\"10.0.0.4\",\"ttlSeconds\":0}");
-        http.send("DELETE", instance("prod", "sms", 1));
+    private static void createSampleData(HttpTester http) {
+        http.send("PUT", instancePath("prod", "cart", 1), "{\"host\":\"10.0.0.1\",\"zone\":\"east\",\"ttlSeconds\":0}");
+        http.send(
+                "PUT", instancePath("prod", "cart", 2), "{\"host\":\"10.0.0.2\",\"status\":\"DOWN\",\"ttlSeconds\":0}");
+        http.send("PUT", instancePath("test", "cart", 1), "{\"host\":\"10.0.0.3\",\"ttlSeconds\":0}");
+        http.send("PUT", instancePath("prod", "sms", 1), "{\"host\":\"10.0.0.4\",\"ttlSeconds\":0}");
+        http.send("DELETE", instancePath("prod", "sms", 1));
         http.send("PUT", "/config/v1/documents/a.yml?namespace=prod", "a: 1");
         http.send("PUT", "/config/v1/documents/b.yml?namespace=test", "a: 1");
     }
 
     @Test
-    void a_service_that_lost_all_instances_stays_in_the_summary_and_the_metrics_also_after_a_restart(
+    void service_that_lost_all_instances_stays_in_the_summary_and_the_metrics_also_after_a_restart(
             @TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
             cluster.startAll();
             HttpTester http = new HttpTester(cluster.clientPort(0));
-            fill(http);
+            createSampleData(http);
             assertThat(http.send("GET", "/metrics").body()).contains("fairlead_config_publications_total 2.0");
             cluster.kill(0);
             cluster.restartKilled();
@@ -57,7 +58,7 @@ class FleetSummaryTest {
             assertThat(http.send("GET", "/metrics").body())
                     .contains(SMS + " 0.0", "fairlead_registry_services{state=\"lost\"} 1.0");
 
-            http.send("PUT", instance("prod", "sms", 2), "{\"host\":\"10.0.0.4\"}");
+            http.send("PUT", instancePath("prod", "sms", 2), "{\"host\":\"10.0.0.4\"}");
             assertThat(http.send("GET", "/registry/v1/summary?allNamespaces")
                             .json()
                             .path("lost"))
@@ -67,12 +68,12 @@ class FleetSummaryTest {
     }
 
     @Test
-    void a_team_sees_only_its_own_names_and_only_the_metrics_port_has_all() throws IOException {
+    void summaries_are_filtered_by_permission_and_only_the_metrics_port_names_services() throws IOException {
         int metrics = FreePort.next();
         try (TestMember member = new TestMember("--listen-metrics-urls=http://127.0.0.1:" + metrics)) {
             HttpTester http = new HttpTester(member.port());
-            fill(http);
-            Teams teams = Teams.enable(http).user("alice", "read namespace test");
+            createSampleData(http);
+            AuthFixture teams = AuthFixture.enableAuth(http).addUser("alice", "read namespace test");
 
             for (String path : List.of(
                     "/registry/v1/summary?allNamespaces",
@@ -80,10 +81,11 @@ class FleetSummaryTest {
                     "/registry/v1/events?allNamespaces&from=1",
                     "/registry/v1/diff?allNamespaces&from=1",
                     "/config/v1/changes?allNamespaces&from=1")) {
-                assertThat(http.send("GET", path, "", teams.root()).body())
+                assertThat(http.send("GET", path, "", teams.rootHeader()).body())
                         .as(path)
                         .contains("\"prod\"", "\"test\"");
-                assertThat(http.send("GET", path, "", Teams.as("alice")).body())
+                assertThat(http.send("GET", path, "", AuthFixture.basicAuth("alice"))
+                                .body())
                         .as(path)
                         .contains("\"test\"")
                         .doesNotContain("prod", "sms");
@@ -96,7 +98,7 @@ class FleetSummaryTest {
     }
 
     @Test
-    void a_text_is_checked_without_being_stored() throws IOException {
+    void validate_endpoint_checks_syntax_without_storing_the_document() throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
 

@@ -43,12 +43,12 @@ class HttpApiPageTest {
     }
 
     @Test
-    void the_reference_page_matches_the_openapi_description() throws IOException {
-        paragraph(description(api.get("info")));
-        api.get("tags").forEach(this::group);
-        errors(api.at("/components/responses/Problem"));
-        paragraph("## Schemas");
-        api.at("/components/schemas").properties().forEach(entry -> schema(entry.getKey(), entry.getValue()));
+    void reference_page_matches_the_openapi_description() throws IOException {
+        appendParagraph(description(api.get("info")));
+        api.get("tags").forEach(this::appendGroup);
+        appendErrors(api.at("/components/responses/Problem"));
+        appendParagraph("## Schemas");
+        api.at("/components/schemas").properties().forEach(entry -> appendSchema(entry.getKey(), entry.getValue()));
         Files.writeString(EXPECTED, page);
 
         assertThat(PAGE).as("to update the page, copy %s", EXPECTED).hasSameTextualContentAs(EXPECTED);
@@ -77,93 +77,96 @@ class HttpApiPageTest {
         return endpoints;
     }
 
-    private void group(JsonNode tag) {
-        paragraph("## " + tag.get("name").asText());
-        paragraph(description(tag));
+    private void appendGroup(JsonNode tag) {
+        appendParagraph("## " + tag.get("name").asText());
+        appendParagraph(description(tag));
         endpoints().stream()
                 .filter(endpoint -> endpoint.operation().at("/tags/0").equals(tag.get("name")))
-                .forEach(this::endpoint);
+                .forEach(this::appendEndpoint);
     }
 
-    private void endpoint(Endpoint endpoint) {
+    private void appendEndpoint(Endpoint endpoint) {
         JsonNode operation = endpoint.operation();
-        paragraph("### " + operation.get("summary").asText());
-        paragraph(code(endpoint.request()));
+        appendParagraph("### " + operation.get("summary").asText());
+        appendParagraph(formatAsCode(endpoint.request()));
         if (operation.has("description")) {
-            paragraph(description(operation));
+            appendParagraph(description(operation));
         }
-        parameters(endpoint);
+        appendParameters(endpoint);
         if (operation.has("requestBody")) {
             JsonNode body = operation.get("requestBody");
-            paragraph("**Request body** (" + content(body) + "): " + description(body));
+            appendParagraph("**Request body** (" + describeContent(body) + "): " + description(body));
         }
-        header("Status", "Body", "Description");
+        appendTableHeader("Status", "Body", "Description");
         operation.get("responses").properties().stream()
                 .filter(response -> !response.getKey().equals("default"))
-                .forEach(response ->
-                        row(response.getKey(), content(response.getValue()), description(response.getValue())));
+                .forEach(response -> appendTableRow(
+                        response.getKey(), describeContent(response.getValue()), description(response.getValue())));
     }
 
-    private void parameters(Endpoint endpoint) {
+    private void appendParameters(Endpoint endpoint) {
         List<JsonNode> parameters = Stream.of(endpoint.pathItem(), endpoint.operation())
                 .flatMap(owner -> owner.path("parameters").valueStream())
-                .map(one -> one.has("$ref") ? api.at(one.get("$ref").asText().substring(1)) : one)
+                .map(item -> item.has("$ref") ? api.at(item.get("$ref").asText().substring(1)) : item)
                 .toList();
         if (!parameters.isEmpty()) {
-            header("Parameter", "In", "Type", "Description");
+            appendTableHeader("Parameter", "In", "Type", "Description");
         }
         for (JsonNode parameter : parameters) {
-            row(
-                    label(
+            appendTableRow(
+                    formatLabel(
                             parameter.get("name").asText(),
                             parameter.path("required").asBoolean()),
                     parameter.get("in").asText(),
-                    type(parameter.get("schema")),
+                    describeType(parameter.get("schema")),
                     description(parameter));
         }
     }
 
-    private void errors(JsonNode problem) {
-        paragraph("## Errors");
-        paragraph("Every endpoint can return an error response. See also [Errors and retries](errors.md).");
-        paragraph(description(problem));
-        header("Header", "Description");
-        problem.get("headers").properties().forEach(one -> row(code(one.getKey()), description(one.getValue())));
+    private void appendErrors(JsonNode problem) {
+        appendParagraph("## Errors");
+        appendParagraph("Every endpoint can return an error response. See also [Errors and retries](errors.md).");
+        appendParagraph(description(problem));
+        appendTableHeader("Header", "Description");
+        problem.get("headers")
+                .properties()
+                .forEach(item -> appendTableRow(formatAsCode(item.getKey()), description(item.getValue())));
     }
 
-    private void schema(String name, JsonNode schema) {
-        paragraph("### " + name);
-        paragraph(description(schema));
+    private void appendSchema(String name, JsonNode schema) {
+        appendParagraph("### " + name);
+        appendParagraph(description(schema));
         if (schema.has("properties")) {
-            header("Field", "Type", "Description");
-            fields("", schema);
+            appendTableHeader("Field", "Type", "Description");
+            appendFields("", schema);
         } else {
-            paragraph("Values: " + type(schema) + ".");
+            appendParagraph("Values: " + describeType(schema) + ".");
         }
     }
 
-    private void fields(String prefix, JsonNode schema) {
+    private void appendFields(String prefix, JsonNode schema) {
         for (Map.Entry<String, JsonNode> field : schema.path("properties").properties()) {
             String name = prefix + field.getKey();
             boolean isRequired =
                     schema.path("required").valueStream().map(JsonNode::asText).anyMatch(field.getKey()::equals);
-            row(label(name, isRequired), type(field.getValue()), description(field.getValue()));
-            fields(name + "[].", field.getValue().path("items"));
+            appendTableRow(
+                    formatLabel(name, isRequired), describeType(field.getValue()), description(field.getValue()));
+            appendFields(name + "[].", field.getValue().path("items"));
         }
     }
 
     /** Lists the media types of a body, and names the schema instead where there is one. */
-    private static String content(JsonNode body) {
+    private static String describeContent(JsonNode body) {
         return body.path("content").properties().stream()
                 .map(media -> media.getValue().get("schema").has("$ref")
-                        ? type(media.getValue().get("schema"))
-                        : code(media.getKey()))
+                        ? describeType(media.getValue().get("schema"))
+                        : formatAsCode(media.getKey()))
                 .collect(Collectors.joining(" or "));
     }
 
-    private static String type(JsonNode schema) {
+    private static String describeType(JsonNode schema) {
         if (schema.has("allOf")) {
-            return type(schema.at("/allOf/0"));
+            return describeType(schema.at("/allOf/0"));
         }
         if (schema.has("$ref")) {
             String name = schema.get("$ref").asText().replaceFirst(".*/", "");
@@ -172,11 +175,11 @@ class HttpApiPageTest {
         if (schema.has("enum")) {
             return schema.get("enum")
                     .valueStream()
-                    .map(one -> code(one.asText()))
+                    .map(item -> formatAsCode(item.asText()))
                     .collect(Collectors.joining(", "));
         }
         return schema.has("items")
-                ? "array of " + type(schema.get("items"))
+                ? "array of " + describeType(schema.get("items"))
                 : schema.get("type").asText();
     }
 
@@ -186,25 +189,25 @@ class HttpApiPageTest {
         return text;
     }
 
-    private static String label(String name, boolean isRequired) {
-        return code(name) + (isRequired ? " (required)" : "");
+    private static String formatLabel(String name, boolean isRequired) {
+        return formatAsCode(name) + (isRequired ? " (required)" : "");
     }
 
-    private static String code(String text) {
+    private static String formatAsCode(String text) {
         return "`" + text + "`";
     }
 
-    private void paragraph(String text) {
+    private void appendParagraph(String text) {
         page.append('\n').append(text).append('\n');
     }
 
-    private void header(String... titles) {
+    private void appendTableHeader(String... titles) {
         page.append('\n');
-        row(titles);
+        appendTableRow(titles);
         page.append("|---".repeat(titles.length)).append("|\n");
     }
 
-    private void row(String... cells) {
+    private void appendTableRow(String... cells) {
         page.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
 }

@@ -20,7 +20,7 @@ class JsonListsTest {
             .add("items", () -> Collections.nCopies(200, "x".repeat(1_000)), TextNode::valueOf);
 
     @Test
-    void a_list_that_does_not_fit_into_memory_can_be_streamed() throws IOException {
+    void list_that_does_not_fit_into_memory_can_be_streamed() throws IOException {
         assertThat(json.renderIfSmall()).isEmpty();
         assertThatThrownBy(() -> json.render(new MemoryBudget(512 << 10, System::nanoTime)))
                 .isInstanceOf(LimitExceededException.class);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.util.List;
@@ -26,13 +26,13 @@ class LenientInputTest {
         http = AdapterSupport.http(kv.members().get(0));
     }
 
-    private static String warningOf(Answer answer) {
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer.headers().firstValue("warning").orElse("");
+    private static String warningOf(HttpResult response) {
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response.headers().firstValue("warning").orElse("");
     }
 
     @Test
-    void a_harmless_parameter_gets_a_warning() {
+    void harmless_parameter_gets_a_warning() {
         String names = "_ t ts time timestamp foo extra unknown author user source app appName env name id requestId"
                 + " trace_id ticket build pipeline commit reason why message pretty meta nonce cb version wait coment";
         for (String name : names.split(" ", -1)) {
@@ -44,7 +44,7 @@ class LenientInputTest {
     }
 
     @Test
-    void a_parameter_that_would_change_the_result_is_refused() {
+    void parameter_that_would_change_the_result_is_refused() {
         String names = "percent percentage pct labels lable namespce namesapce nmespace name_space namespaceId ns"
                 + " tenant targetNamespace grop gruop groupName dryRun dry-run apply knwon if-match tpye betaIps";
         for (String name : names.split(" ", -1)) {
@@ -56,7 +56,7 @@ class LenientInputTest {
     }
 
     @Test
-    void a_value_that_asks_for_what_happens_anyway_gets_a_warning() {
+    void unknown_parameter_whose_value_matches_the_behavior_gets_a_warning() {
         assertThat(warningOf(http.send("PUT", DOCUMENTS + "f.txt?dryRun=false&apply=true&namespace=a&tenant=a", "f")))
                 .contains("'dryRun'", "'apply'", "'tenant'");
         for (String query : List.of("dryRun", "apply=false", "namespace=a&tenant=b", "namespace=a&label=a")) {
@@ -67,7 +67,7 @@ class LenientInputTest {
     }
 
     @Test
-    void the_fields_of_a_release_follow_the_same_rule() {
+    void unknown_release_fields_get_a_warning_unless_they_look_misspelled() {
         String release =
                 "{'ticket':1,'dryRun':false,'instances':{},'documents':[{'name':'r.txt','content':'a','owner':'b'}]}"
                         .replace('\'', '"');
@@ -93,7 +93,7 @@ class LenientInputTest {
     }
 
     @Test
-    void the_case_of_a_parameter_does_not_matter() {
+    void case_of_a_parameter_does_not_matter() {
         assertThat(warningOf(http.send("PUT", DOCUMENTS + "c.txt?Namespace=upper", "c")))
                 .isEmpty();
         assertThat(http.send("GET", DOCUMENTS + "c.txt?namespace=upper;").body())
@@ -101,7 +101,7 @@ class LenientInputTest {
     }
 
     @Test
-    void a_semicolon_separates_parameters_but_not_text() {
+    void semicolon_separates_parameters_but_is_kept_inside_free_text() {
         http.send("PUT", DOCUMENTS + "d.txt?comment=a;b=c;namespace=semi;group=G;x=1", "d");
 
         assertThat(http.send("GET", DOCUMENTS + "d.txt?namespace=semi;group=G&format=json")

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.PutRequest;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.InstanceLease;
@@ -43,14 +43,14 @@ class RegistryRoutesTest {
         member.close();
     }
 
-    private static JsonNode register(String service, String id, String more) {
-        String ttl = more.contains("ttlSeconds") ? "" : ",\"ttlSeconds\":3600";
-        Answer answer = http.send(
+    private static JsonNode register(String service, String id, String extraFields) {
+        String ttl = extraFields.contains("ttlSeconds") ? "" : ",\"ttlSeconds\":3600";
+        HttpResult response = http.send(
                 "PUT",
                 SERVICES + service + "/instances/" + id,
-                "{\"host\":\"10.1.0.7\",\"port\":8080" + ttl + more + "}");
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer.json();
+                "{\"host\":\"10.1.0.7\",\"port\":8080" + ttl + extraFields + "}");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response.json();
     }
 
     private static void put(String path, String value) {
@@ -61,7 +61,7 @@ class RegistryRoutesTest {
                         .build());
     }
 
-    private static List<String> ids(String service, String query) {
+    private static List<String> instanceIds(String service, String query) {
         return http.send("GET", SERVICES + service + query).json().findValuesAsText("id");
     }
 
@@ -73,7 +73,7 @@ class RegistryRoutesTest {
         assertThat(http.send("DELETE", instance + "?namspace=prod").status()).isEqualTo(400);
         assertThat(http.send("GET", instance + "?gruop=other").status()).isEqualTo(400);
 
-        Answer kept = http.send("GET", instance + "?ticket=7&tenant=public");
+        HttpResult kept = http.send("GET", instance + "?ticket=7&tenant=public");
         assertThat(kept.status()).isEqualTo(200);
         assertThat(kept.headers().firstValue("warning").orElse("")).contains("'ticket'", "'tenant'");
     }
@@ -91,7 +91,7 @@ class RegistryRoutesTest {
     }
 
     @Test
-    void checks_that_contradict_check_get_a_warning() {
+    void conflicting_check_and_checks_fields_get_a_warning() {
         String instance = SERVICES + "both/instances/a";
         JsonNode read = http.send(
                         "PUT",
@@ -113,7 +113,7 @@ class RegistryRoutesTest {
     }
 
     @Test
-    void an_instance_is_found_as_soon_as_it_is_registered() {
+    void instance_is_found_as_soon_as_it_is_registered() {
         register("orders", "a", ",\"metadata\":{\"version\":\"v1\"}");
 
         JsonNode found = http.send("GET", SERVICES + "ORDERS").json().get("instances");
@@ -125,14 +125,14 @@ class RegistryRoutesTest {
     }
 
     @Test
-    void an_instance_without_heartbeats_leaves_within_its_time_and_two_seconds() {
+    void instance_without_heartbeats_expires_after_its_ttl() {
         register("mortal", "lives", ",\"ttlSeconds\":600");
         InstanceLease lease = InstanceLease.find(http, "mortal", "lives");
         assertThat(lease.grantedSeconds()).isEqualTo(600);
 
         long startNanos = System.nanoTime();
         register("mortal", "dies", ",\"ttlSeconds\":3");
-        eventually(() -> assertThat(ids("mortal", "")).containsExactly("lives"));
+        eventually(() -> assertThat(instanceIds("mortal", "")).containsExactly("lives"));
 
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(2_900));
         lease.assertRenewedBy(() -> assertThat(http.send("POST", SERVICES + "mortal/instances/lives/heartbeat")
@@ -144,18 +144,18 @@ class RegistryRoutesTest {
     }
 
     @Test
-    void one_that_drains_is_still_listed_but_not_available() {
+    void draining_instance_is_listed_but_not_available() {
         register("drained", "a", "");
         register("drained", "b", "");
 
         http.send("POST", SERVICES + "drained/instances/a/drain");
 
-        assertThat(ids("drained", "")).containsExactly("a", "b");
-        assertThat(ids("drained", "?available")).containsExactly("b");
+        assertThat(instanceIds("drained", "")).containsExactly("a", "b");
+        assertThat(instanceIds("drained", "?available")).containsExactly("b");
     }
 
     @Test
-    void clients_that_do_not_balance_are_told_whom_to_ask() {
+    void resolve_selects_available_instances_by_load_balancing_policy() {
         register("resolved", "busy", "");
         register("resolved", "idle", "");
         register("resolved", "leaving", "");
@@ -163,45 +163,45 @@ class RegistryRoutesTest {
         http.send("POST", SERVICES + "resolved/instances/busy/heartbeat", "{\"connections\":9}");
 
         Awaitility.await()
-                .untilAsserted(() -> assertThat(ids("resolved", "/resolve?policy=least-connections&count=3"))
+                .untilAsserted(() -> assertThat(instanceIds("resolved", "/resolve?policy=least-connections&count=3"))
                         .containsExactly("idle", "busy"));
-        assertThat(ids("resolved", "/resolve")).hasSize(1);
+        assertThat(instanceIds("resolved", "/resolve")).hasSize(1);
         assertThat(http.send("GET", SERVICES + "resolved/resolve?policy=best").body())
                 .contains("weighted-round-robin");
         assertThat(http.send("GET", SERVICES + "nobody/resolve").status()).isEqualTo(404);
     }
 
     @Test
-    void the_status_that_an_operator_sets_outlives_a_new_registration_but_not_the_instance() {
+    void status_override_survives_reregistration_but_not_deregistration() {
         register("taken", "a", "");
         http.send("PUT", SERVICES + "taken/instances/a/status?value=out-of-service");
         register("taken", "a", "");
-        assertThat(ids("taken", "?available")).isEmpty();
+        assertThat(instanceIds("taken", "?available")).isEmpty();
 
         assertThat(http.send("DELETE", SERVICES + "taken/instances/a").status()).isEqualTo(204);
-        assertThat(ids("taken", "")).isEmpty();
+        assertThat(instanceIds("taken", "")).isEmpty();
         register("taken", "a", "");
-        assertThat(ids("taken", "?available")).containsExactly("a");
+        assertThat(instanceIds("taken", "?available")).containsExactly("a");
     }
 
     @Test
-    void the_registry_can_be_seen_as_it_was() {
+    void registry_can_be_read_at_an_earlier_revision() {
         JsonNode first = register("history", "a", ",\"weight\":2");
         http.send("PATCH", SERVICES + "history/instances/a", "{\"weight\":5,\"metadata\":{\"x\":\"1\"}}");
         http.send("DELETE", SERVICES + "history/instances/a");
 
-        JsonNode then = http.send("GET", SERVICES + "history?revision=" + first.get("revision"))
+        JsonNode historical = http.send("GET", SERVICES + "history?revision=" + first.get("revision"))
                 .json()
                 .get("instances");
-        assertThat(then).hasSize(1);
-        assertThat(then.get(0).get("weight").asInt()).isEqualTo(2);
-        assertThat(ids("history", "")).isEmpty();
+        assertThat(historical).hasSize(1);
+        assertThat(historical.get(0).get("weight").asInt()).isEqualTo(2);
+        assertThat(instanceIds("history", "")).isEmpty();
         assertThat(http.send("GET", SERVICES + "history?ago=1s").status()).isEqualTo(200);
         assertThat(http.send("GET", SERVICES + "history?ago=yesterday").body()).contains("90s, 10m, 2h30m or 1d");
     }
 
     @Test
-    void names_are_data_whatever_is_in_them() {
+    void special_characters_in_names_are_preserved() {
         String name = "a%2Fb%22%3Cscript%3E%25";
         register(name, "10.0.0.1:x%2Fy:80", "");
 
@@ -216,13 +216,13 @@ class RegistryRoutesTest {
     /** Any etcd client with permission can write arbitrary values under the registry's key prefix. */
     @ParameterizedTest
     @ValueSource(strings = {"null", "{\"host\":", "[[[", "{\"host\":\"h\"}"})
-    void a_key_that_is_no_instance_hides_no_other(String value) {
+    void malformed_instance_record_does_not_hide_other_instances(String value) {
         register("foreign", "a", "");
         put("foreign/b", value);
         put("foreign/c", "[".repeat(2_000));
         register("foreign", "d", "");
 
-        assertThat(ids("foreign", "?consistent")).containsExactly("a", "d");
+        assertThat(instanceIds("foreign", "?consistent")).containsExactly("a", "d");
     }
 
     @ParameterizedTest
@@ -241,18 +241,18 @@ class RegistryRoutesTest {
                 "{'host':null}                            | the instance host is missing",
                 "{'host':'h'} {}                          | not valid JSON",
             })
-    void who_registers_with_a_mistake_is_told_which(String body, String problem) {
+    void invalid_registration_is_rejected_with_its_cause(String body, String problem) {
         String path = SERVICES + "mistaken/instances/a";
 
-        Answer answer = http.send("PUT", path, body.replace('\'', '"'));
+        HttpResult response = http.send("PUT", path, body.replace('\'', '"'));
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().get("error").asText()).contains(problem);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().get("error").asText()).contains(problem);
         assertThat(http.send("GET", path).status()).isEqualTo(404);
     }
 
     @Test
-    void null_is_as_good_as_nothing() {
+    void null_fields_get_their_default_values() {
         JsonNode registered = register(
                 "nulls", "a", ",\"status\":null,\"zone\":null,\"metadata\":null,\"check\":null,\"ttlSeconds\":null");
 
@@ -261,16 +261,16 @@ class RegistryRoutesTest {
     }
 
     @Test
-    void what_an_answer_says_can_be_sent_back() {
+    void registration_response_is_accepted_as_a_request() {
         JsonNode registered = register("returned", "a", ",\"weight\":2");
 
-        Answer answer = http.send("PUT", SERVICES + "returned/instances/a", registered.toString());
+        HttpResult response = http.send("PUT", SERVICES + "returned/instances/a", registered.toString());
 
-        assertThat(answer.json().get("weight").asInt()).isEqualTo(2);
+        assertThat(response.json().get("weight").asInt()).isEqualTo(2);
     }
 
     @Test
-    void a_patch_takes_metadata_away_and_refuses_what_is_none() {
+    void patch_removes_metadata_with_null_and_rejects_invalid_types() {
         String path = SERVICES + "patched/instances/a";
         register("patched", "a", ",\"metadata\":{\"x\":\"1\",\"y\":\"2\"}");
 
@@ -286,7 +286,7 @@ class RegistryRoutesTest {
     }
 
     @Test
-    void reports_of_connections_are_numbers_and_leave_with_the_instance() {
+    void connection_count_is_validated_and_deleted_with_the_instance() {
         String path = SERVICES + "reporting/instances/a";
         register("reporting", "a", ",\"ttlSeconds\":0");
         assertThat(http.send("POST", path + "/heartbeat", "{\"connections\":\"many\"}")
@@ -299,9 +299,10 @@ class RegistryRoutesTest {
                 .isEqualTo(204);
         String reports = "@sys/registry/loads/public/DEFAULT_GROUP/reporting/";
         Awaitility.await()
-                .until(() ->
-                        ids("reporting", "/resolve?policy=least-connections").size() == 1
-                                && member.getPrefix(reports).getKvsCount() == 1);
+                .until(() -> instanceIds("reporting", "/resolve?policy=least-connections")
+                                        .size()
+                                == 1
+                        && member.getPrefix(reports).getKvsCount() == 1);
 
         http.send("DELETE", path);
 
@@ -309,23 +310,23 @@ class RegistryRoutesTest {
     }
 
     @Test
-    void a_service_of_many_instances_is_told_as_it_is_now() {
+    void cached_list_of_a_large_service_reflects_changes() {
         String service = "crowded";
-        IntStream.range(100, 200).forEach(each -> register(service, "i" + each, ""));
-        assertThat(ids(service, "")).hasSize(100);
-        assertThat(ids(service, "")).hasSize(100);
+        IntStream.range(100, 200).forEach(i -> register(service, "i" + i, ""));
+        assertThat(instanceIds(service, "")).hasSize(100);
+        assertThat(instanceIds(service, "")).hasSize(100);
 
         http.send("POST", SERVICES + service + "/instances/i100/drain");
         http.send("DELETE", SERVICES + service + "/instances/i101");
 
-        assertThat(ids(service, "")).hasSize(99).contains("i100").doesNotContain("i101");
-        assertThat(ids(service, "?available")).hasSize(98).doesNotContain("i100");
+        assertThat(instanceIds(service, "")).hasSize(99).contains("i100").doesNotContain("i101");
+        assertThat(instanceIds(service, "?available")).hasSize(98).doesNotContain("i100");
         assertThat(http.send("GET", SERVICES + "CROWDED").json().get("service").asText())
                 .isEqualTo("CROWDED");
     }
 
     @Test
-    void what_is_wrong_is_said_and_changes_nothing() {
+    void invalid_requests_get_descriptive_errors_and_change_nothing() {
         String path = SERVICES + "bad/instances/a";
         assertThat(http.send("PUT", path, "{\"host\":\"h\",\"port\":99999}").body())
                 .contains("the port must be from 0 to 65535, not 99999");
@@ -338,6 +339,6 @@ class RegistryRoutesTest {
         assertThat(http.send("POST", path + "/heartbeat").status()).isEqualTo(404);
         assertThat(http.send("GET", path).body()).contains("'bad' has no instance 'a'");
         assertThat(http.send("POST", path).status()).isEqualTo(405);
-        assertThat(ids("bad", "")).isEmpty();
+        assertThat(instanceIds("bad", "")).isEmpty();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
@@ -38,29 +38,29 @@ class ReleaseRoutesTest {
                 .isEqualTo(200);
     }
 
-    private static JsonNode instance(String service, String id) {
+    private static JsonNode getInstance(String service, String id) {
         return http.send("GET", SERVICES + service + "/instances/" + id).json();
     }
 
-    private static Answer release(String json) {
+    private static HttpResult postRelease(String json) {
         return http.send("POST", "/registry/v1/releases", json.replace('\'', '"'));
     }
 
     @Test
-    void everything_changes_at_one_revision() {
+    void release_changes_instances_and_documents_at_one_revision() {
         register("shop", "old");
         register("shop", "new");
 
-        Answer answer =
-                release("{'why':'shop 2.1','instances':[{'service':'shop','id':'old','status':'OUT_OF_SERVICE'},"
+        HttpResult response =
+                postRelease("{'why':'shop 2.1','instances':[{'service':'shop','id':'old','status':'OUT_OF_SERVICE'},"
                         + "{'service':'shop','id':'new','weight':10}],"
                         + "'documents':[{'name':'shop.yaml','content':'color: green\\n'}]}");
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        long revision = answer.json().get("revision").asLong();
-        assertThat(instance("shop", "old").get("available").asBoolean()).isFalse();
-        assertThat(instance("shop", "new").get("weight").asInt()).isEqualTo(10);
-        assertThat(instance("shop", "new").get("change").get("why").asText()).isEqualTo("shop 2.1");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        long revision = response.json().get("revision").asLong();
+        assertThat(getInstance("shop", "old").get("available").asBoolean()).isFalse();
+        assertThat(getInstance("shop", "new").get("weight").asInt()).isEqualTo(10);
+        assertThat(getInstance("shop", "new").get("change").get("why").asText()).isEqualTo("shop 2.1");
         assertThat(http.send("GET", "/config/v1/documents/shop.yaml").body()).isEqualTo("color: green\n");
         assertThat(member.getPrefix("@sys/").getKvsList())
                 .filteredOn(found -> found.getModRevision() == revision)
@@ -71,13 +71,13 @@ class ReleaseRoutesTest {
     }
 
     @Test
-    void an_unknown_field_or_parameter_is_named_and_publishes_nothing() {
+    void unknown_field_or_parameter_is_named_and_publishes_nothing() {
         String document = "{'name':'typo.txt','content':'a'";
         String valid = "{\"documents\":[{\"name\":\"typo.txt\",\"content\":\"a\"}]}";
 
-        assertThat(release("{'documents':[" + document + ",'percent':5}]}").body())
+        assertThat(postRelease("{'documents':[" + document + ",'percent':5}]}").body())
                 .contains("percent");
-        assertThat(release("{'namespace':'test','documents':[" + document + "}]}")
+        assertThat(postRelease("{'namespace':'test','documents':[" + document + "}]}")
                         .body())
                 .contains("error", "namespace");
         assertThat(http.send("POST", "/registry/v1/releases?namespace=test", valid)
@@ -87,15 +87,15 @@ class ReleaseRoutesTest {
     }
 
     @Test
-    void if_one_part_cannot_be_none_is() {
+    void release_with_a_failing_part_changes_nothing() {
         register("half", "there");
         http.send("PUT", "/config/v1/documents/half.yaml", "a: 1\n");
 
-        Answer gone = release("{'instances':[{'service':'half','id':'gone','weight':2}],"
+        HttpResult gone = postRelease("{'instances':[{'service':'half','id':'gone','weight':2}],"
                 + "'documents':[{'name':'half.yaml','content':'a: 2'}]}");
-        Answer outdated = release("{'instances':[{'service':'half','id':'there','weight':2}],"
+        HttpResult outdated = postRelease("{'instances':[{'service':'half','id':'there','weight':2}],"
                 + "'documents':[{'name':'half.yaml','content':'a: 2','known':7}]}");
-        Answer wrong = release("{'instances':[{'service':'half','id':'there','weight':2}],"
+        HttpResult wrong = postRelease("{'instances':[{'service':'half','id':'there','weight':2}],"
                 + "'documents':[{'name':'half.yaml','content':'a: [2'}]}");
 
         assertThat(gone.status()).isEqualTo(404);
@@ -103,15 +103,15 @@ class ReleaseRoutesTest {
         assertThat(wrong.status()).isEqualTo(400);
         assertThat(wrong.body()).contains("line 1");
         assertThat(http.send("GET", "/config/v1/documents/half.yaml").body()).isEqualTo("a: 1\n");
-        assertThat(instance("half", "there").get("weight").asInt()).isEqualTo(1);
+        assertThat(getInstance("half", "there").get("weight").asInt()).isEqualTo(1);
     }
 
     @Test
-    void what_is_wrong_is_said() {
-        assertThat(release("{}").body()).contains("'instances', 'documents' or both");
-        assertThat(release("{'instances':[{'id':'a'}]}").body()).contains("'service' is missing");
-        assertThat(release("{'instances':[7]}").body()).contains("an array of objects");
-        assertThat(release("{'instances':[{'service':'a','id':'b','status':'SIDEWAYS'}]}")
+    void invalid_release_gets_a_descriptive_error() {
+        assertThat(postRelease("{}").body()).contains("'instances', 'documents' or both");
+        assertThat(postRelease("{'instances':[{'id':'a'}]}").body()).contains("'service' is missing");
+        assertThat(postRelease("{'instances':[7]}").body()).contains("an array of objects");
+        assertThat(postRelease("{'instances':[{'service':'a','id':'b','status':'SIDEWAYS'}]}")
                         .body())
                 .contains("OUT_OF_SERVICE");
     }

@@ -19,7 +19,7 @@ class SelfPreservationRoutesTest {
     private static final String SERVICE = "/registry/v1/services/fleet";
 
     @Test
-    void they_stay_listed_until_somebody_says_that_they_are_gone() throws IOException {
+    void mass_expiry_is_suspended_until_an_operator_ends_self_preservation() throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             // Use distinct hosts, because slow registrations from one address would look like a crash loop.
@@ -34,17 +34,17 @@ class SelfPreservationRoutesTest {
                                     .get("held")
                                     .asInt()
                             > 0);
-            List<String> stay = http.send("GET", SERVICE).json().findValuesAsText("id");
+            List<String> remaining = http.send("GET", SERVICE).json().findValuesAsText("id");
             // Up to three instances may expire before self-preservation starts.
-            assertThat(stay).hasSizeGreaterThanOrEqualTo(7);
+            assertThat(remaining).hasSizeGreaterThanOrEqualTo(7);
             eventually(() -> assertThat(member.metric("fairlead_registry_held_instances"))
                     .isGreaterThan(0));
-            assertThat(http.send("POST", SERVICE + "/instances/" + stay.get(0) + "/heartbeat")
+            assertThat(http.send("POST", SERVICE + "/instances/" + remaining.get(0) + "/heartbeat")
                             .status())
                     .isEqualTo(204);
 
             assertThat(http.send("DELETE", "/registry/v1/brake").status()).isEqualTo(204);
-            member.awaitGone("@sys/registry/instances/");
+            member.awaitKeyDeleted("@sys/registry/instances/");
             assertThat(http.send("GET", "/registry/v1/brake").json().get("held").asInt())
                     .isZero();
         }

@@ -2,8 +2,8 @@ package io.fairlead.server.adapter.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,11 +39,11 @@ class SubscriptionRoutesTest {
                 .asLong();
     }
 
-    private HttpTester.Events subscribe(String body, String... headers) {
+    private HttpTester.EventStream subscribe(String body, String... headers) {
         return http.postForEvents(PATH, body.replace('\'', '"'), headers);
     }
 
-    private static List<String> untilCommit(HttpTester.Events events) throws InterruptedException {
+    private static List<String> readUntilCommit(HttpTester.EventStream events) throws InterruptedException {
         List<String> all = new ArrayList<>();
         for (HttpTester.Event event = events.next(); !event.kind().equals("commit"); event = events.next()) {
             all.add(event.kind() + " " + event.data().replace('"', '\''));
@@ -52,7 +52,7 @@ class SubscriptionRoutesTest {
     }
 
     @Test
-    void a_client_that_resumes_gets_only_the_difference_also_after_a_compaction() throws Exception {
+    void client_that_resumes_gets_only_the_difference_also_after_a_compaction() throws Exception {
         long kept = register("a", "kept");
         long after = register("a", "gone");
         String md5 = http.send("PUT", "/config/v1/documents/d", "text")
@@ -65,45 +65,45 @@ class SubscriptionRoutesTest {
                         .status())
                 .isEqualTo(200);
 
-        try (HttpTester.Events events = subscribe("{'services':[{'service':'A','after':" + after
+        try (HttpTester.EventStream events = subscribe("{'services':[{'service':'A','after':" + after
                 + "}],'documents':[{'name':'d','md5':'" + md5 + "'}]}")) {
-            assertThat(untilCommit(events))
+            assertThat(readUntilCommit(events))
                     .satisfiesExactly(
-                            one -> assertThat(one)
+                            event -> assertThat(event)
                                     .isEqualTo(
                                             "service {'service':0,'restored':false,'unchanged':{'kept':" + kept + "}}"),
-                            one -> assertThat(one).startsWith("instance {'service':0,'id':'new','instance':{"),
-                            one -> assertThat(one)
+                            event -> assertThat(event).startsWith("instance {'service':0,'id':'new','instance':{"),
+                            event -> assertThat(event)
                                     .contains("'published':true", md5)
                                     .doesNotContain("'content'"));
 
             http.send("DELETE", "/registry/v1/services/a/instances/new");
-            assertThat(untilCommit(events)).endsWith("instance {'service':0,'id':'new','instance':null}");
+            assertThat(readUntilCommit(events)).endsWith("instance {'service':0,'id':'new','instance':null}");
         }
     }
 
     @Test
-    void a_team_gets_what_it_may_read_and_cannot_tell_what_else_exists() throws Exception {
+    void subscription_delivers_readable_items_and_does_not_reveal_whether_others_exist() throws Exception {
         register("bank", "1");
         http.send("PUT", "/config/v1/documents/bank", "pin");
-        Teams teams = Teams.enable(http).user("shop", "read document shop");
+        AuthFixture teams = AuthFixture.enableAuth(http).addUser("shop", "read document shop");
         String body =
                 "{'services':[{'service':'bank'},{'service':'none'}],'documents':[{'name':'bank'},{'name':'shop'}]}";
         String denied = ",'status':403,'error':'permission denied: the user lacks the required permission'}";
 
-        try (HttpTester.Events events = subscribe(body, Teams.bearer(teams.token("t", "shop")))) {
-            assertThat(untilCommit(events))
+        try (HttpTester.EventStream events = subscribe(body, AuthFixture.bearer(teams.createToken("t", "shop")))) {
+            assertThat(readUntilCommit(events))
                     .containsExactly(
                             "refused {'service':0" + denied,
                             "refused {'service':1" + denied,
                             "refused {'document':0" + denied,
                             "document {'document':1,'published':false}");
 
-            teams.call("PUT", "/config/v1/documents/bank", "new pin");
-            teams.call("PUT", "/config/v1/documents/shop", "open");
-            assertThat(untilCommit(events)).singleElement().asString().contains("'content':'open'");
+            teams.sendAsRoot("PUT", "/config/v1/documents/bank", "new pin");
+            teams.sendAsRoot("PUT", "/config/v1/documents/shop", "open");
+            assertThat(readUntilCommit(events)).singleElement().asString().contains("'content':'open'");
 
-            teams.call("DELETE", "/auth/v1/tokens/t", "");
+            teams.sendAsRoot("DELETE", "/auth/v1/tokens/t", "");
             assertThat(events.next().kind()).isEqualTo("error");
         }
     }
@@ -116,10 +116,10 @@ class SubscriptionRoutesTest {
             {'services':[{'service':'a','after':-1}]}  | must be a revision
             {'documents':[{}]}                         | 'name' is missing
             """)
-    void an_invalid_request_is_refused(String body, String reason) {
-        HttpTester.Answer answer = http.send("POST", PATH, body.replace('\'', '"'));
+    void invalid_request_is_refused(String body, String reason) {
+        HttpTester.HttpResult response = http.send("POST", PATH, body.replace('\'', '"'));
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.body()).contains(reason);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains(reason);
     }
 }

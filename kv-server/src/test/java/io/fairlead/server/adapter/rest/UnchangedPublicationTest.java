@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.replica.Replica;
 import java.util.List;
@@ -37,9 +37,9 @@ class UnchangedPublicationTest {
     }
 
     private static long put(String path, String text) {
-        Answer answer = http.send("PUT", DOCUMENTS + path, text);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        return answer.json().path("version").asLong();
+        HttpResult response = http.send("PUT", DOCUMENTS + path, text);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return response.json().path("version").asLong();
     }
 
     @Test
@@ -55,7 +55,7 @@ class UnchangedPublicationTest {
         assertThat(http.send("POST", "/nacos/v1/cs/configs?dataId=same.yml&group=DEFAULT_GROUP&content=a:+1")
                         .body())
                 .isEqualTo("true");
-        Answer released = http.send(
+        HttpResult released = http.send(
                 "POST", "/registry/v1/releases", "{\"documents\":[{\"name\":\"same.yml\",\"content\":\"a: 1\"}]}");
         assertThat(released.json().at("/documents/0/version").asLong())
                 .as(released.body())
@@ -66,7 +66,7 @@ class UnchangedPublicationTest {
     }
 
     @Test
-    void other_type_or_rule_is_a_change() {
+    void changed_content_type_or_canary_rule_creates_a_new_version() {
         put("other.yml", "a: 1");
         assertThat(put("other.yml?type=text", "a: 1")).isEqualTo(2);
         put("other.yml/gray?percent=10", "a: 2");

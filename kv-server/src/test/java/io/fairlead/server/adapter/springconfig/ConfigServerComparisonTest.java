@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.ClientProgram;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.File;
 import java.io.IOException;
@@ -61,7 +61,7 @@ class ConfigServerComparisonTest {
             HttpTester real = new HttpTester(Integer.parseInt(
                     server.lines().get(server.lines().size() - 1).substring("port ".length())));
             HttpTester ours = new HttpTester(member.port());
-            store(
+            storeFiles(
                     repository,
                     ours,
                     real.send("POST", "/encrypt", "s3cret", "Content-Type", "text/plain")
@@ -117,7 +117,7 @@ class ConfigServerComparisonTest {
                         "--spring.cloud.config.server.git.uri=file://" + repository));
     }
 
-    private void store(Path repository, HttpTester member, String encrypted) throws Exception {
+    private void storeFiles(Path repository, HttpTester member, String encrypted) throws Exception {
         for (Map.Entry<String, Map<String, String>> branch : branches.entrySet()) {
             git(repository, "checkout", "-q", "--orphan", branch.getKey());
             git(repository, "rm", "-qrf", "--ignore-unmatch", ".");
@@ -128,7 +128,7 @@ class ConfigServerComparisonTest {
                 Files.createDirectories(path.getParent());
                 Files.writeString(path, text);
                 String document = URLEncoder.encode(file.getKey(), UTF_8) + "?namespace=" + namespace;
-                Answer published = member.send("PUT", "/config/v1/documents/" + document, text);
+                HttpResult published = member.send("PUT", "/config/v1/documents/" + document, text);
                 assertThat(published.status()).as(document + published.body()).isEqualTo(200);
             }
             git(repository, "add", ".");
@@ -148,10 +148,10 @@ class ConfigServerComparisonTest {
     }
 
     private void compare(HttpTester real, HttpTester ours, String path, String accept) {
-        Answer expected = real.send("GET", path, "", "Accept", accept);
-        Answer actual = ours.send("GET", "/spring" + path, "", "Accept", accept);
+        HttpResult expected = real.send("GET", path, "", "Accept", accept);
+        HttpResult actual = ours.send("GET", "/spring" + path, "", "Accept", accept);
         if (expected.status() == 200 || actual.headers().firstValue("warning").isEmpty()) {
-            softly.assertThat(essence(path, actual)).as(path).isEqualTo(essence(path, expected));
+            softly.assertThat(normalizeResponse(path, actual)).as(path).isEqualTo(normalizeResponse(path, expected));
         } else {
             // A document that Config Server refuses is served with a warning.
             softly.assertThat(actual.status()).as(path).isEqualTo(200);
@@ -162,18 +162,18 @@ class ConfigServerComparisonTest {
      * Returns the response without the parts that are expected to differ: error texts, the version, source locations
      * and YAML line folding.
      */
-    private static String essence(String path, Answer answer) {
-        if (answer.status() != 200) {
-            return "status " + answer.status();
+    private static String normalizeResponse(String path, HttpResult response) {
+        if (response.status() != 200) {
+            return "status " + response.status();
         }
-        String type = answer.headers().firstValue("content-type").orElse("").replaceFirst(";.*", "") + " ";
+        String type = response.headers().firstValue("content-type").orElse("").replaceFirst(";.*", "") + " ";
         if (path.matches("(/[^/]+){1,2}\\.ya?ml(\\?.*)?")) {
-            return type + new Yaml().dump(new Yaml().load(answer.body()));
+            return type + new Yaml().dump(new Yaml().load(response.body()));
         }
-        if (!answer.body().contains("\"propertySources\"")) {
-            return type + answer.body();
+        if (!response.body().contains("\"propertySources\"")) {
+            return type + response.body();
         }
-        ObjectNode environment = (ObjectNode) answer.json();
+        ObjectNode environment = (ObjectNode) response.json();
         environment.remove(List.of("version", "state"));
         for (JsonNode source : environment.get("propertySources")) {
             String name = source.get("name").asText().replaceFirst("' via location '.*'", "");

@@ -30,7 +30,7 @@ class PropertyFlattenerTest {
     }
 
     @Test
-    void a_name_with_a_value_keeps_the_names_below_it_in_any_order() {
+    void property_with_both_a_value_and_children_keeps_both() {
         Map<String, Object> flat = new LinkedHashMap<>();
         List.of("level.org.a.b", "level.org", "level.org.c.d", "ids[20260131]").forEach(name -> flat.put(name, 1));
 
@@ -47,23 +47,23 @@ class PropertyFlattenerTest {
     }
 
     @Test
-    void a_name_with_any_number_of_parts_can_be_nested() {
+    void name_with_any_number_of_parts_can_be_nested() {
         assertThat(PropertyNester.nest(Map.of("a.".repeat(100_000), 1), meter)).containsOnlyKeys("a");
     }
 
     @Test
-    void what_is_within_itself_is_refused() {
-        List<Object> itself = new ArrayList<>();
-        itself.add(itself);
+    void cyclic_structure_is_rejected() {
+        List<Object> cyclic = new ArrayList<>();
+        cyclic.add(cyclic);
 
-        assertThatThrownBy(() -> PropertyFlattener.flatten(Map.of("a", itself), meter))
+        assertThatThrownBy(() -> PropertyFlattener.flatten(Map.of("a", cyclic), meter))
                 .isInstanceOf(LimitExceededException.class)
                 .hasMessageContaining("config_nesting");
     }
 
     /** A few lines of YAML with aliases can produce such an exponentially large structure. */
     @Test
-    void what_stands_for_more_than_memory_holds_is_refused() {
+    void exponentially_expanding_structure_is_rejected() {
         Object all = "x";
         for (int i = 0; i < 20; i++) {
             all = List.of(all, all, all);

@@ -3,9 +3,9 @@ package io.fairlead.server.adapter.springconfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.Teams;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ class SecretRoutesTest {
 
     private TestMember member;
     private HttpTester http;
-    private Teams teams;
+    private AuthFixture teams;
     private Path audit;
 
     @BeforeAll
@@ -33,7 +33,9 @@ class SecretRoutesTest {
         audit = directory.resolve("audit.log");
         member = new TestMember("--encrypt-key-file=" + keys, "--bcrypt-cost=4", "--audit-log-path=" + audit);
         http = new HttpTester(member.port());
-        teams = Teams.enable(http).user("orders", "write document orders*").user("billing", "write document billing*");
+        teams = AuthFixture.enableAuth(http)
+                .addUser("orders", "write document orders*")
+                .addUser("billing", "write document billing*");
     }
 
     @AfterAll
@@ -41,11 +43,11 @@ class SecretRoutesTest {
         member.close();
     }
 
-    private Answer post(String path, String type, String body, String[] credentials) {
+    private HttpResult post(String path, String type, String body, String[] credentials) {
         return http.send("POST", "/spring/" + path, body, "Content-Type", type, credentials[0], credentials[1]);
     }
 
-    private Answer post(String path, String body, String[] credentials) {
+    private HttpResult post(String path, String body, String[] credentials) {
         return post(path, "text/plain", body, credentials);
     }
 
@@ -58,59 +60,66 @@ class SecretRoutesTest {
         FORM + ", YWI=, YWI=",
         FORM + ", a%2Bb+c%3D, a+b c="
     })
-    void a_value_is_decrypted_as_it_was_meant(String type, String sent, String meant) {
-        String encrypted = post("encrypt", type, sent, Teams.as("orders")).body();
+    void encrypted_value_round_trips_for_plain_text_and_form_bodies(String type, String sent, String expected) {
+        String encrypted =
+                post("encrypt", type, sent, AuthFixture.basicAuth("orders")).body();
 
         assertThat(encrypted).matches("(\\{key:one})?[0-9a-f]{64}");
-        assertThat(post("decrypt", FORM, encrypted + "\n", teams.root()).body()).isEqualTo(meant);
+        assertThat(post("decrypt", FORM, encrypted + "\n", teams.rootHeader()).body())
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"hidden100%", "hidden+b=", "hidden%ff"})
-    void a_form_that_would_be_damaged_is_refused_without_quoting_it(String sent) {
-        Answer answer = post("encrypt", FORM, sent, teams.root());
+    void ambiguous_form_body_is_rejected_without_echoing_the_secret(String sent) {
+        HttpResult response = post("encrypt", FORM, sent, teams.rootHeader());
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.body()).contains("text/plain").doesNotContain("hidden");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains("text/plain").doesNotContain("hidden");
     }
 
     @Test
-    void status_and_errors_are_those_of_a_config_server() {
-        assertThat(teams.call("GET", "/spring/encrypt/status", "").body()).isEqualTo("{\"status\":\"OK\"}");
-        Answer invalid = post("decrypt", "00", teams.root());
+    void status_and_errors_match_spring_config_server() {
+        assertThat(teams.sendAsRoot("GET", "/spring/encrypt/status", "").body()).isEqualTo("{\"status\":\"OK\"}");
+        HttpResult invalid = post("decrypt", "00", teams.rootHeader());
         assertThat(invalid.status()).isEqualTo(400);
         assertThat(invalid.json().get("status").asText()).isEqualTo("INVALID");
     }
 
     @Test
     void only_readers_of_the_document_can_decrypt_and_the_clear_text_is_not_kept() {
-        String[] orders = Teams.as("orders");
+        String[] orders = AuthFixture.basicAuth("orders");
         String value = post("encrypt", "clear-text", orders).body();
         assertThat(post("decrypt", value, orders).status()).isEqualTo(403);
 
-        teams.call("PUT", "/config/v1/documents/orders.yml", "password: '{cipher}" + value + "'");
+        teams.sendAsRoot("PUT", "/config/v1/documents/orders.yml", "password: '{cipher}" + value + "'");
 
         assertThat(post("decrypt", "{cipher}" + value, orders).body()).isEqualTo("clear-text");
         assertThat(http.send("GET", "/spring/orders/default", "", orders).body())
                 .contains("clear-text");
-        Answer refused = post("decrypt/orders/default", value, Teams.as("billing"));
-        assertThat(refused.status()).isEqualTo(403);
-        assertThat(post("decrypt", "0".repeat(64), Teams.as("billing")).body()).isEqualTo(refused.body());
+        HttpResult rejected = post("decrypt/orders/default", value, AuthFixture.basicAuth("billing"));
+        assertThat(rejected.status()).isEqualTo(403);
+        assertThat(post("decrypt", "0".repeat(64), AuthFixture.basicAuth("billing"))
+                        .body())
+                .isEqualTo(rejected.body());
         assertThat(post("decrypt", "0".repeat(32) + value, orders).status()).isEqualTo(403);
-        assertThat(teams.call("GET", "/config/v1/documents/orders.yml", "").body())
+        assertThat(teams.sendAsRoot("GET", "/config/v1/documents/orders.yml", "")
+                        .body())
                 .contains(value);
         AdapterSupport.eventually(() -> assertThat(audit).content().contains("/spring/decrypt/orders/default"));
         assertThat(audit).content().doesNotContain("clear-text");
     }
 
     @Test
-    void a_value_of_another_section_is_not_decrypted_in_the_callers_own_document() {
-        String value = post("encrypt/vault/prod", "clear-text", teams.root()).body();
+    void value_encrypted_with_another_documents_key_is_not_decrypted() {
+        String value =
+                post("encrypt/vault/prod", "clear-text", teams.rootHeader()).body();
 
-        teams.call("PUT", "/config/v1/documents/billing.yml", "copy: '{cipher}" + value + "'");
+        teams.sendAsRoot("PUT", "/config/v1/documents/billing.yml", "copy: '{cipher}" + value + "'");
 
-        assertThat(post("decrypt", value, Teams.as("billing")).status()).isEqualTo(403);
-        assertThat(http.send("GET", "/spring/billing/default", "", Teams.as("billing"))
+        assertThat(post("decrypt", value, AuthFixture.basicAuth("billing")).status())
+                .isEqualTo(403);
+        assertThat(http.send("GET", "/spring/billing/default", "", AuthFixture.basicAuth("billing"))
                         .body())
                 .contains("copy")
                 .doesNotContain("clear-text");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.io.StringReader;
@@ -38,11 +38,11 @@ class SpringRoutesTest {
     }
 
     private static void publish(String namespace, String document, String text) {
-        Answer answer = http.send("PUT", "/config/v1/documents/" + document + "?namespace=" + namespace, text);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        HttpResult response = http.send("PUT", "/config/v1/documents/" + document + "?namespace=" + namespace, text);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
-    private static List<String> sources(String path) {
+    private static List<String> propertySources(String path) {
         return StreamSupport.stream(
                         http.send("GET", path).json().get("propertySources").spliterator(), false)
                 .map(source -> source.get("name").asText() + " " + source.get("source"))
@@ -54,12 +54,13 @@ class SpringRoutesTest {
         publish("names", "orders-eu.yml", "a: 1");
         String many = IntStream.range(0, 501).mapToObj(String::valueOf).collect(Collectors.joining(","));
 
-        assertThat(sources("/spring/orders/" + "eu,".repeat(100) + "eu/names")).hasSize(1);
+        assertThat(propertySources("/spring/orders/" + "eu,".repeat(100) + "eu/names"))
+                .hasSize(1);
         assertThat(http.send("GET", "/spring/" + many + "/eu").body()).contains("spring_applications");
         assertThat(http.send("GET", "/spring/orders/" + many).body()).contains("spring_profiles");
         String hundred = many.substring(0, many.indexOf(",100,"));
-        assertThat(sources("/spring/" + hundred + ",orders/eu/names")).hasSize(1);
-        assertThat(sources("/spring/orders/" + hundred + ",eu/names")).hasSize(1);
+        assertThat(propertySources("/spring/" + hundred + ",orders/eu/names")).hasSize(1);
+        assertThat(propertySources("/spring/orders/" + hundred + ",eu/names")).hasSize(1);
         assertThat(get(hundred + "/" + hundred).body()).contains("spring_documents");
     }
 
@@ -67,33 +68,33 @@ class SpringRoutesTest {
     void aliases_and_merge_keys_are_expanded() {
         publish("merge", "orders.yml", "a: &a {x: 1, y: on}\nb: {x: 2, <<: [*a, {y: 3, 404: ~}]}\nc: !!set {k}\n");
 
-        assertThat(sources("/spring/orders/default/merge"))
+        assertThat(propertySources("/spring/orders/default/merge"))
                 .containsExactly(
                         "merge/orders.yml {\"a.x\":1,\"a.y\":true,\"b.x\":2,\"b.y\":true,\"b[404]\":\"\",\"c[0]\":\"k\"}");
     }
 
     @Test
-    void a_stored_document_that_expands_too_far_is_rejected_when_read() {
+    void stored_document_that_expands_too_far_is_rejected_when_read() {
         publish(
                 "bomb&type=text",
                 "orders.yml",
                 "t: &t " + "x".repeat(10_000) + "\nlist: [" + "*t,".repeat(1_000) + "]");
 
-        Answer answer = http.send("GET", "/spring/orders/default/bomb");
+        HttpResult response = http.send("GET", "/spring/orders/default/bomb");
 
-        assertThat(answer.status()).isEqualTo(413);
-        assertThat(answer.body()).contains("config_yaml_alias_characters");
+        assertThat(response.status()).isEqualTo(413);
+        assertThat(response.body()).contains("config_yaml_alias_characters");
     }
 
     @Test
-    void profiles_count_more_than_applications_and_later_profiles_more_than_earlier_ones() {
+    void profile_documents_take_precedence_and_later_profiles_override_earlier_ones() {
         for (String name : List.of("application", "orders", "application-prod", "orders-prod", "orders-eu")) {
             publish("order", name + ".yml", "from: " + name + "\n");
         }
         publish("order", "orders.properties", "from=properties\n");
         publish("order", "other.yml", "from: nowhere\n");
 
-        assertThat(sources("/spring/orders/prod,eu/order"))
+        assertThat(propertySources("/spring/orders/prod,eu/order"))
                 .containsExactly(
                         "order/orders-eu.yml {\"from\":\"orders-eu\"}",
                         "order/orders-prod.yml {\"from\":\"orders-prod\"}",
@@ -104,38 +105,38 @@ class SpringRoutesTest {
     }
 
     @Test
-    void who_asks_is_told_what_it_asked_for() {
+    void response_echoes_the_requested_application_profiles_and_label() {
         publish("public", "billing.yml", "a: 1\n");
 
-        JsonNode answer = http.send("GET", "/spring/billing/default").json();
+        JsonNode response = http.send("GET", "/spring/billing/default").json();
 
-        assertThat(answer.get("name").asText()).isEqualTo("billing");
-        assertThat(answer.get("profiles").toString()).isEqualTo("[\"default\"]");
-        assertThat(answer.get("label").isNull()).isTrue();
-        assertThat(answer.get("version").asLong()).isPositive();
-        assertThat(answer.get("propertySources")).hasSize(1);
+        assertThat(response.get("name").asText()).isEqualTo("billing");
+        assertThat(response.get("profiles").toString()).isEqualTo("[\"default\"]");
+        assertThat(response.get("label").isNull()).isTrue();
+        assertThat(response.get("version").asLong()).isPositive();
+        assertThat(response.get("propertySources")).hasSize(1);
     }
 
     @Test
-    void an_application_without_settings_has_none() {
-        assertThat(sources("/spring/unknown/default/main")).isEmpty();
+    void unknown_application_gets_no_property_sources() {
+        assertThat(propertySources("/spring/unknown/default/main")).isEmpty();
     }
 
     @Test
-    void yaml_becomes_properties_as_spring_boot_makes_them() {
+    void yaml_is_flattened_as_in_spring_boot() {
         publish(
                 "yaml",
                 "orders.yml",
                 "server: {port: 80, ssl: true}\nhosts:\n- a\n- name: b\nempty: []\nnothing:\nday: 2026-01-31\ncodes: {404: x}\n");
 
-        assertThat(sources("/spring/orders/default/yaml"))
+        assertThat(propertySources("/spring/orders/default/yaml"))
                 .containsExactly(
                         "yaml/orders.yml {\"server.port\":80,\"server.ssl\":true,\"hosts[0]\":\"a\","
                                 + "\"hosts[1].name\":\"b\",\"empty\":\"\",\"nothing\":\"\",\"day\":\"2026-01-31\",\"codes[404]\":\"x\"}");
     }
 
     @Test
-    void a_part_of_a_document_may_be_for_some_profiles_only() {
+    void document_section_applies_only_to_its_activation_profiles() {
         String activation = "spring.config.activate.on-profile";
         publish(
                 "parts",
@@ -143,18 +144,18 @@ class SpringRoutesTest {
                 "a: 1\n---\n" + activation + ": prod & !eu\na: 2\n---\n" + activation + ": [dev, test]\na: 3\n");
         publish("parts", "orders.properties", "b=1\n#---\n" + activation + "=prod\nb=2\n");
 
-        assertThat(sources("/spring/orders/prod/parts"))
+        assertThat(propertySources("/spring/orders/prod/parts"))
                 .containsExactly(
                         "parts/orders.properties (document #1) {\"" + activation + "\":\"prod\",\"b\":\"2\"}",
                         "parts/orders.properties (document #0) {\"b\":\"1\"}",
                         "parts/orders.yml (document #1) {\"" + activation + "\":\"prod & !eu\",\"a\":2}",
                         "parts/orders.yml (document #0) {\"a\":1}");
-        assertThat(sources("/spring/orders/prod,eu/parts")).noneMatch(source -> source.contains("\"a\":2}"));
-        assertThat(sources("/spring/orders/test/parts")).anyMatch(source -> source.contains("\"a\":3}"));
+        assertThat(propertySources("/spring/orders/prod,eu/parts")).noneMatch(source -> source.contains("\"a\":2}"));
+        assertThat(propertySources("/spring/orders/test/parts")).anyMatch(source -> source.contains("\"a\":3}"));
     }
 
     @Test
-    void all_settings_are_one_file_for_who_is_no_spring_application() {
+    void merged_configuration_is_served_as_yaml_json_or_properties() {
         publish("file", "application.yml", "server:\n  port: 80\n  host: h\nlist: [1, 2, 3]\n");
         publish("file", "my-app-prod.yml", "server:\n  port: 443\nlist: [4]\n");
 
@@ -169,7 +170,7 @@ class SpringRoutesTest {
     }
 
     @Test
-    void gray_releases_are_for_spring_applications_too() {
+    void canary_releases_apply_to_spring_clients() {
         publish("gray", "orders.yml", "a: all\n");
         assertThat(http.send("PUT", "/config/v1/documents/orders.yml/gray?namespace=gray&label=canary", "a: some\n")
                         .status())
@@ -178,15 +179,15 @@ class SpringRoutesTest {
         assertThat(http.send("GET", "/spring/orders/default/gray", "", "x-config-labels", "canary")
                         .body())
                 .contains("{\"a\":\"some\"}");
-        assertThat(sources("/spring/orders/default/gray")).containsExactly("gray/orders.yml {\"a\":\"all\"}");
+        assertThat(propertySources("/spring/orders/default/gray")).containsExactly("gray/orders.yml {\"a\":\"all\"}");
     }
 
-    private static Answer get(String path) {
+    private static HttpResult get(String path) {
         return http.send("GET", "/spring/" + path);
     }
 
     @Test
-    void a_default_branch_is_the_default_namespace_unless_it_has_documents() {
+    void main_and_master_labels_fall_back_to_the_default_namespace_when_empty() {
         publish("public", "labels.yml", "from: public");
         publish("master&group=OTHER", "labels.yml", "from: another group");
         assertThat(get("master/labels-default.properties").body()).isEqualTo("from: public");
@@ -201,28 +202,28 @@ class SpringRoutesTest {
     }
 
     @Test
-    void a_namespace_that_was_created_is_a_label_before_it_has_documents() {
+    void empty_namespace_is_a_valid_label() {
         assertThat(http.send("POST", "/nacos/v1/console/namespaces?customNamespaceId=new&namespaceName=new")
                         .status())
                 .isEqualTo(200);
 
-        assertThat(sources("/spring/orders/default/new")).isEmpty();
+        assertThat(propertySources("/spring/orders/default/new")).isEmpty();
     }
 
     @Test
-    void the_old_profile_condition_applies_with_a_warning() {
+    void legacy_spring_profiles_condition_applies_with_a_warning() {
         publish("legacy", "orders.yml", "spring.profiles: dev\ndb: dev\n---\nspring.profiles: prod\ndb: prod\n");
 
-        Answer answer = get("orders/dev/legacy");
+        HttpResult response = get("orders/dev/legacy");
 
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.json().findValuesAsText("db")).containsExactly("dev");
-        assertThat(answer.headers().firstValue("warning").orElseThrow())
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.json().findValuesAsText("db")).containsExactly("dev");
+        assertThat(response.headers().firstValue("warning").orElseThrow())
                 .contains("legacy/orders.yml (document #1)", "spring.config.activate.on-profile");
     }
 
     @Test
-    void a_change_of_an_imported_document_is_served_at_once() {
+    void change_of_an_imported_document_is_served_at_once() {
         publish("imports", "orders.yml", "spring.config.import: db.yml\ndb: own");
         assertThat(get("imports/orders-default.properties").body()).endsWith("db: own");
 
@@ -245,22 +246,22 @@ class SpringRoutesTest {
             moon; spring.main.cloud-platform: moon; unknown cloud platform
             cycle; PORT: ${PORT:80}; refers to itself
             """)
-    void a_document_that_config_server_refuses_is_served_with_a_warning(String name, String line, String warning) {
+    void document_that_config_server_refuses_is_served_with_a_warning(String name, String line, String warning) {
         String application = name.replace("-prod", "");
         publish("lenient&validate=false", name + ".yml", line + "\ndb: own");
         publish("lenient", application + "-more.yml", "db: included");
 
         for (String origin : List.of("rendered", "cached")) {
-            Answer answer = get("lenient/" + application + "-prod.json");
-            assertThat(answer.json().path("db").asText()).as(answer.body()).isEqualTo("own");
-            assertThat(answer.headers().firstValue("warning").orElse(""))
+            HttpResult response = get("lenient/" + application + "-prod.json");
+            assertThat(response.json().path("db").asText()).as(response.body()).isEqualTo("own");
+            assertThat(response.headers().firstValue("warning").orElse(""))
                     .as(origin)
                     .contains(warning);
         }
     }
 
     @Test
-    void a_plain_file_gets_the_values_of_its_placeholders() {
+    void plain_file_gets_the_values_of_its_placeholders() {
         publish("plain", "orders.yml", "host: db");
         publish("plain", "conf%2Fnginx-prod.conf", "server ${host}:${port:80} ${other};");
 
@@ -269,7 +270,7 @@ class SpringRoutesTest {
     }
 
     @Test
-    void no_value_changes_the_structure_of_a_merged_file() throws IOException {
+    void special_characters_in_values_are_escaped_in_merged_files() throws IOException {
         publish("quoting", "orders.properties", "a=\\ \"x\": #y\\nz=C:\\\\dir\nb=${a}\npin=${none:0123}");
         String value = " \"x\": #y\nz=C:\\dir";
         Map<String, String> expected = Map.of("a", value, "b", value, "pin", "0123");
@@ -300,17 +301,17 @@ class SpringRoutesTest {
     void properties_without_a_type_are_read_by_their_extension() {
         publish("untyped&type=text", "orders.properties", "a=b");
 
-        assertThat(sources("/spring/orders/default/untyped"))
+        assertThat(propertySources("/spring/orders/default/untyped"))
                 .containsExactly("untyped/orders.properties {\"a\":\"b\"}");
     }
 
     @Test
-    void a_document_that_has_no_settings_is_named() {
+    void unparsable_document_is_named_in_the_error() {
         publish("broken", "orders.yml", "a: !secret x\n");
 
-        Answer answer = http.send("GET", "/spring/orders/default/broken");
+        HttpResult response = http.send("GET", "/spring/orders/default/broken");
 
-        assertThat(answer.status()).isEqualTo(500);
-        assertThat(answer.body()).contains("cannot parse orders.yml as Spring properties", "!secret");
+        assertThat(response.status()).isEqualTo(500);
+        assertThat(response.body()).contains("cannot parse orders.yml as Spring properties", "!secret");
     }
 }

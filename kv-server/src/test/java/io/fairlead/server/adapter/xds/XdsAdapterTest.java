@@ -45,13 +45,13 @@ class XdsAdapterTest {
      * that sent it.
      */
     @Test
-    void grpc_calls_the_instances_by_weight_and_leaves_one_that_drains() {
+    void grpc_client_balances_by_weight_and_avoids_a_draining_instance() {
         try (EmbeddedKv kv = EmbeddedKv.builder().members(3).start()) {
-            EmbeddedMember leader = AdapterSupport.leader(kv);
+            EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
             List<EmbeddedMember> others =
                     kv.members().stream().filter(member -> member != leader).toList();
             HttpTester http = AdapterSupport.http(others.get(0));
-            others.forEach(member -> eventually(() -> offer(http, member, "UP", 1)));
+            others.forEach(member -> eventually(() -> registerMember(http, member, "UP", 1)));
             XdsNameResolverProvider resolver = XdsNameResolverProvider.createForTest(
                     "fleet",
                     Map.of(
@@ -67,16 +67,16 @@ class XdsAdapterTest {
             ManagedChannel channel = Grpc.newChannelBuilder("fleet:///store", InsecureChannelCredentials.create())
                     .build();
             try {
-                eventually(() -> assertThat(answering(channel)).hasSize(2));
-                eventually(() -> offer(http, others.get(0), "UP", 9));
+                eventually(() -> assertThat(respondingMemberIds(channel)).hasSize(2));
+                eventually(() -> registerMember(http, others.get(0), "UP", 9));
                 long light = others.get(1).server().replica().memberId();
                 // The instance with the lower weight should get about 20 of 200 requests, or 100 if weights were
                 // ignored.
                 eventually(() -> assertThat(responders(channel).limit(200).filter(id -> id == light))
                         .hasSizeBetween(5, 45));
                 leader.kill();
-                eventually(() -> offer(http, others.get(0), "DRAINING", 9));
-                eventually(() -> assertThat(answering(channel))
+                eventually(() -> registerMember(http, others.get(0), "DRAINING", 9));
+                eventually(() -> assertThat(respondingMemberIds(channel))
                         .containsExactly(others.get(1).server().replica().memberId()));
             } finally {
                 channel.shutdownNow();
@@ -85,7 +85,7 @@ class XdsAdapterTest {
         }
     }
 
-    private static void offer(HttpTester http, EmbeddedMember member, String status, int weight) {
+    private static void registerMember(HttpTester http, EmbeddedMember member, String status, int weight) {
         AdapterSupport.register(
                 http,
                 "store",
@@ -94,7 +94,7 @@ class XdsAdapterTest {
                         + status + "'");
     }
 
-    private static Set<Long> answering(ManagedChannel channel) {
+    private static Set<Long> respondingMemberIds(ManagedChannel channel) {
         return responders(channel).limit(20).collect(Collectors.toSet());
     }
 
@@ -123,7 +123,7 @@ class XdsAdapterTest {
                     .build();
             stream.send(request);
             var first = stream.next();
-            assertThat(told(first.getResources(0))).containsExactly("east 192.0.2.1 3 HEALTHY");
+            assertThat(describeEndpoints(first.getResources(0))).containsExactly("east 192.0.2.1 3 HEALTHY");
 
             stream.send(request.toBuilder()
                     .setVersionInfo(first.getVersionInfo())
@@ -133,7 +133,7 @@ class XdsAdapterTest {
             AdapterSupport.register(
                     http, "orders", "b", "'host':'192.0.2.2','port':80,'zone':'west','status':'DRAINING'");
 
-            assertThat(told(stream.next().getResources(0)))
+            assertThat(describeEndpoints(stream.next().getResources(0)))
                     .containsExactly("east 192.0.2.1 3 HEALTHY", "west 192.0.2.2 1 DRAINING");
 
             stream.send(request.toBuilder().addResourceNames("unknown").build());
@@ -170,27 +170,27 @@ class XdsAdapterTest {
                     .addResourceNames("orders")
                     .build());
             return stream.next().getResources(0).unpack(ClusterLoadAssignment.class).getEndpointsList().stream()
-                    .map(one -> one.getLocality().getZone() + "/"
-                            + one.getLocality().getSubZone() + " "
-                            + one.getLoadBalancingWeight().getValue())
+                    .map(item -> item.getLocality().getZone() + "/"
+                            + item.getLocality().getSubZone() + " "
+                            + item.getLoadBalancingWeight().getValue())
                     .toList();
         }
     }
 
-    private static List<String> told(Any resource) throws IOException {
+    private static List<String> describeEndpoints(Any resource) throws IOException {
         return resource.unpack(ClusterLoadAssignment.class).getEndpointsList().stream()
                 .flatMap(zone -> zone.getLbEndpointsList().stream()
-                        .map(one -> zone.getLocality().getZone() + " "
-                                + one.getEndpoint()
+                        .map(item -> zone.getLocality().getZone() + " "
+                                + item.getEndpoint()
                                         .getAddress()
                                         .getSocketAddress()
                                         .getAddress() + " "
-                                + one.getLoadBalancingWeight().getValue() + " " + one.getHealthStatus()))
+                                + item.getLoadBalancingWeight().getValue() + " " + item.getHealthStatus()))
                 .toList();
     }
 
     @Test
-    void a_delta_has_what_has_come_and_gone_and_goes_on_in_another_stream() throws Exception {
+    void delta_stream_reports_added_and_removed_clusters_and_can_be_resumed() throws Exception {
         var method = AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod();
         try (TestMember member = new TestMember();
                 var first = member.stream(method);
@@ -203,7 +203,7 @@ class XdsAdapterTest {
             first.send(all.build());
             first.next()
                     .getResourcesList()
-                    .forEach(one -> all.putInitialResourceVersions(one.getName(), one.getVersion()));
+                    .forEach(item -> all.putInitialResourceVersions(item.getName(), item.getVersion()));
             AdapterSupport.register(http, "comes", "a", "'host':'192.0.2.1'");
             assertThat(first.next().getResourcesList())
                     .extracting(Resource::getName)
@@ -212,19 +212,19 @@ class XdsAdapterTest {
 
             second.send(all.build());
 
-            DeltaDiscoveryResponse news = second.next();
-            assertThat(news.getResourcesList()).extracting(Resource::getName).containsExactly("comes");
-            assertThat(news.getRemovedResourcesList()).containsExactly("goes");
+            DeltaDiscoveryResponse delta = second.next();
+            assertThat(delta.getResourcesList()).extracting(Resource::getName).containsExactly("comes");
+            assertThat(delta.getRemovedResourcesList()).containsExactly("goes");
 
             second.send(DeltaDiscoveryRequest.newBuilder()
                     .setTypeUrl(SECRETS)
                     .addResourceNamesSubscribe("cert")
                     .build());
-            DeltaDiscoveryResponse refusal = second.next();
-            assertUnimplemented(refusal.getResourceErrorsList());
+            DeltaDiscoveryResponse rejection = second.next();
+            assertUnimplemented(rejection.getResourceErrorsList());
             second.send(DeltaDiscoveryRequest.newBuilder()
                     .setTypeUrl(SECRETS)
-                    .setResponseNonce(refusal.getNonce())
+                    .setResponseNonce(rejection.getNonce())
                     .build());
             AdapterSupport.register(http, "later", "a", "'host':'192.0.2.1'");
             assertThat(second.next().getTypeUrl())
@@ -234,7 +234,7 @@ class XdsAdapterTest {
     }
 
     @Test
-    void a_request_for_an_unsupported_type_gets_a_resource_error() throws Exception {
+    void request_for_an_unsupported_type_gets_a_resource_error() throws Exception {
         try (TestMember member = new TestMember();
                 var stream = member.stream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
             stream.send(DiscoveryRequest.newBuilder()

@@ -26,18 +26,18 @@ class XdsLimitsTest {
     }
 
     @Test
-    void a_long_name_is_refused() {
+    void long_name_is_refused() {
         assertThatThrownBy(() -> subscribe(names(1, 5_000))).hasMessageContaining("xds_name_characters");
     }
 
     @Test
-    void the_names_of_all_requests_are_charged_by_bytes() {
+    void subscribed_names_count_toward_the_memory_limit_across_requests() {
         subscribe(names(100, 4_000));
         assertThatThrownBy(() -> subscribe(names(100, 4_001))).hasMessageContaining("subscription_memory_bytes");
     }
 
     @Test
-    void initial_versions_are_charged() {
+    void initial_resource_versions_count_toward_the_memory_limit() {
         Xds.DeltaDiscoveryRequest.Builder request = Xds.DeltaDiscoveryRequest.newBuilder();
         names(200, 4_000).forEach(name -> request.putInitialResourceVersions(name, "1"));
         assertThatThrownBy(() -> subscription.update(request.build()))
@@ -45,7 +45,7 @@ class XdsLimitsTest {
     }
 
     @Test
-    void an_acknowledgement_is_not_charged_again() {
+    void acknowledgement_uses_no_additional_memory() {
         Xds.DiscoveryRequest request = Xds.DiscoveryRequest.newBuilder()
                 .addAllResourceNames(names(100, 10))
                 .build();

@@ -38,57 +38,57 @@ class CuratorTest {
     }
 
     @Test
-    void a_lock_stays_with_its_holder_and_caches_go_on(EmbeddedKv kv) throws Exception {
-        try (CuratorFramework one = connect(kv, 30_000);
+    void locks_and_caches_survive_a_failover(EmbeddedKv kv) throws Exception {
+        try (CuratorFramework client = connect(kv, 30_000);
                 CuratorFramework other = connect(kv, 30_000);
                 CuratorCache cache = CuratorCache.build(other, "/app")) {
             @SuppressWarnings("deprecation") // TreeCache is deprecated but still widely used.
-            TreeCache old = new TreeCache(other, "/app").start();
+            TreeCache treeCache = new TreeCache(other, "/app").start();
             cache.start();
-            InterProcessMutex held = new InterProcessMutex(one, "/locks/a");
-            InterProcessMutex wanted = new InterProcessMutex(other, "/locks/a");
+            InterProcessMutex held = new InterProcessMutex(client, "/locks/a");
+            InterProcessMutex contender = new InterProcessMutex(other, "/locks/a");
             held.acquire();
-            one.transaction()
+            client.transaction()
                     .forOperations(
-                            one.transactionOp().create().forPath("/app"),
-                            one.transactionOp().create().forPath("/app/limit", new byte[] {1}));
+                            client.transactionOp().create().forPath("/app"),
+                            client.transactionOp().create().forPath("/app/limit", new byte[] {1}));
 
-            AdapterSupport.leader(kv).kill();
-            one.setData().forPath("/app/limit", new byte[] {2});
+            AdapterSupport.awaitLeader(kv).kill();
+            client.setData().forPath("/app/limit", new byte[] {2});
 
             eventually(() ->
                     assertThat(cache.get("/app/limit").orElseThrow().getData()).containsExactly(2));
-            eventually(
-                    () -> assertThat(old.getCurrentData("/app/limit").getData()).containsExactly(2));
-            assertThat(wanted.acquire(100, TimeUnit.MILLISECONDS)).isFalse();
+            eventually(() ->
+                    assertThat(treeCache.getCurrentData("/app/limit").getData()).containsExactly(2));
+            assertThat(contender.acquire(100, TimeUnit.MILLISECONDS)).isFalse();
             held.release();
-            assertThat(wanted.acquire(60, TimeUnit.SECONDS)).isTrue();
-            old.close();
+            assertThat(contender.acquire(60, TimeUnit.SECONDS)).isTrue();
+            treeCache.close();
         }
     }
 
     @Test
-    void a_latch_goes_to_the_next_when_a_session_expires(EmbeddedKv kv) throws Exception {
-        try (CuratorFramework one = connect(kv, 6_000);
+    void leader_latch_passes_to_the_next_client_when_a_session_expires(EmbeddedKv kv) throws Exception {
+        try (CuratorFramework client = connect(kv, 6_000);
                 CuratorFramework other = connect(kv, 30_000);
-                LeaderLatch first = new LeaderLatch(one, "/latch");
+                LeaderLatch first = new LeaderLatch(client, "/latch");
                 LeaderLatch second = new LeaderLatch(other, "/latch")) {
             first.start();
             first.await();
             second.start();
             eventually(() -> assertThat(second.getParticipants()).hasSize(2));
 
-            one.getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
-            AdapterSupport.leader(kv).kill();
+            client.getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
+            AdapterSupport.awaitLeader(kv).kill();
 
             assertThat(second.await(90, TimeUnit.SECONDS)).isTrue();
         }
     }
 
     @Test
-    void discovery_and_the_registry_have_each_others_instances(EmbeddedKv kv) throws Exception {
-        EmbeddedMember leader = AdapterSupport.leader(kv);
-        HttpTester http = AdapterSupport.http(AdapterSupport.other(kv, leader));
+    void curator_discovery_and_the_registry_share_instances(EmbeddedKv kv) throws Exception {
+        EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
+        HttpTester http = AdapterSupport.http(AdapterSupport.otherRunningMember(kv, leader));
         try (CuratorFramework client = connect(kv, 30_000);
                 ServiceDiscovery<Object> discovery = ServiceDiscoveryBuilder.builder(Object.class)
                         .client(client)

@@ -70,7 +70,7 @@ class DataTreeTest {
     }
 
     @Test
-    void the_size_follows_writes_and_deletions_as_predicted() {
+    void heap_size_matches_the_estimate_after_writes_and_deletes() {
         long empty = tree.heapBytes();
         KeyValue entry = entry(TreePaths.NODES + "/a", NODE.toByteString());
         TreeOp.Builder op =

@@ -19,7 +19,7 @@ class ExpiredNodeReaperTest {
     private long wallMillis;
     private final ExpiredNodeReaper reaper = new ExpiredNodeReaper(() -> nanos, () -> wallMillis);
 
-    private List<String> expiredAfter(long seconds) {
+    private List<String> advanceAndListExpired(long seconds) {
         nanos += TimeUnit.SECONDS.toNanos(seconds);
         return reaper.collectDeletions(tree).stream().map(TreeOp::getPath).toList();
     }
@@ -35,7 +35,7 @@ class ExpiredNodeReaperTest {
     }
 
     @Test
-    void a_container_goes_a_while_after_its_last_child_and_not_before_its_first() {
+    void container_node_expires_only_after_its_last_child_is_deleted() {
         for (String path : List.of("/new", "/used", "/left")) {
             put(TreePaths.NODES + path, Znode.newBuilder().setContainer(true));
         }
@@ -44,28 +44,28 @@ class ExpiredNodeReaperTest {
                 ZnodeChildren.newBuilder().setCreated(2).setPresent(1));
         put(TreePaths.CHILDREN + "/left", ZnodeChildren.newBuilder().setCreated(2));
 
-        assertThat(expiredAfter(1)).isEmpty();
-        assertThat(expiredAfter(60)).containsExactly("/left");
+        assertThat(advanceAndListExpired(1)).isEmpty();
+        assertThat(advanceAndListExpired(60)).containsExactly("/left");
     }
 
     @Test
-    void a_step_of_the_wall_clock_neither_shortens_nor_extends_a_ttl() {
-        expiredAfter(0);
+    void step_of_the_wall_clock_neither_shortens_nor_extends_a_ttl() {
+        advanceAndListExpired(0);
         put(TreePaths.NODES + "/job", Znode.newBuilder().setTtlMillis(100_000).setMzxid(5));
         wallMillis = TimeUnit.DAYS.toMillis(1);
 
-        assertThat(expiredAfter(0)).isEmpty();
-        assertThat(expiredAfter(99)).isEmpty();
+        assertThat(advanceAndListExpired(0)).isEmpty();
+        assertThat(advanceAndListExpired(99)).isEmpty();
         wallMillis = 0;
-        assertThat(expiredAfter(1)).containsExactly("/job");
+        assertThat(advanceAndListExpired(1)).containsExactly("/job");
     }
 
     @Test
-    void a_restart_does_not_start_a_long_ttl_again() {
+    void restart_does_not_start_a_long_ttl_again() {
         put(TreePaths.NODES + "/job", Znode.newBuilder().setTtlMillis(TimeUnit.DAYS.toMillis(30)));
         wallMillis = TimeUnit.DAYS.toMillis(31);
 
-        assertThat(expiredAfter(0)).isEmpty();
-        assertThat(expiredAfter(60)).containsExactly("/job");
+        assertThat(advanceAndListExpired(0)).isEmpty();
+        assertThat(advanceAndListExpired(60)).containsExactly("/job");
     }
 }

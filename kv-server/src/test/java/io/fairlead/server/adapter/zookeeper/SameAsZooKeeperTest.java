@@ -71,13 +71,13 @@ class SameAsZooKeeperTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void both_say_the_same(long seed, EmbeddedKv kv) throws Exception {
+    void random_requests_have_the_same_results_as_in_zookeeper(long seed, EmbeddedKv kv) throws Exception {
         try (TestingServer real = new TestingServer(FreePort.next())) {
-            Side theirs = new Side(real.getConnectString(), seed);
-            Side ours = new Side(kv.members().get(0).zooKeeper(), seed);
+            ServerDriver theirs = new ServerDriver(real.getConnectString(), seed);
+            ServerDriver ours = new ServerDriver(kv.members().get(0).zooKeeper(), seed);
             try {
                 for (int step = 0; step < STEPS; step++) {
-                    assertThat(ours.step()).as("step %d", step).isEqualTo(theirs.step());
+                    assertThat(ours.runRandomRequest()).as("step %d", step).isEqualTo(theirs.runRandomRequest());
                 }
             } finally {
                 theirs.close();
@@ -87,19 +87,19 @@ class SameAsZooKeeperTest {
     }
 
     @Test
-    void both_protect_the_same_nodes_and_accept_the_same_acls(EmbeddedKv kv) throws Exception {
+    void system_node_protection_and_acl_validation_match_zookeeper(EmbeddedKv kv) throws Exception {
         System.setProperty(PROVIDER, SASLAuthenticationProvider.class.getName());
         ProviderRegistry.addOrUpdateProvider(PROVIDER);
         System.setProperty(PROVIDER, X509AuthenticationProvider.class.getName());
         ProviderRegistry.addOrUpdateProvider(PROVIDER);
         System.clearProperty(PROVIDER);
         try (TestingServer real = new TestingServer(FreePort.next())) {
-            assertThat(tryRules(kv.members().get(0).zooKeeper()))
-                    .containsExactlyElementsOf(tryRules(real.getConnectString()));
+            assertThat(exerciseAclRules(kv.members().get(0).zooKeeper()))
+                    .containsExactlyElementsOf(exerciseAclRules(real.getConnectString()));
         }
     }
 
-    private static List<String> tryRules(String server) throws Exception {
+    private static List<String> exerciseAclRules(String server) throws Exception {
         ZooKeeper zk = new ZooKeeper(server, 40_000, event -> {});
         List<String> results = new ArrayList<>();
         try {
@@ -112,11 +112,12 @@ class SameAsZooKeeperTest {
                                 () -> zk.setACL(path, Ids.OPEN_ACL_UNSAFE, -1).getAversion(),
                                 () -> zk.create(path, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
                                 () -> zk.create(child, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
-                                () -> Side.told(zk.multi(List.of(Op.check(path, -1), Op.delete(child, -1)))),
+                                () -> ServerDriver.describe(
+                                        zk.multi(List.of(Op.check(path, -1), Op.delete(child, -1)))),
                                 () -> zk.multi(List.of(Op.check(path, -1), Op.setData(path, null, -1)))
                                         .size(),
-                                () -> Side.told(zk.multi(List.of(Op.delete(path, -1)))))
-                        .forEach(call -> results.add(path + " " + outcome(call)));
+                                () -> ServerDriver.describe(zk.multi(List.of(Op.delete(path, -1)))))
+                        .forEach(call -> results.add(path + " " + resultOrError(call)));
             }
             String ids = """
                     ip:::1 ip::: ip:1:: ip:::/0 ip:fe80::/10 ip:::1/128 ip:::1/129 ip:1:2:3:4:5:6:7:8 ip:1:2:3:4:5:6:7
@@ -126,7 +127,7 @@ class SameAsZooKeeperTest {
             for (String id : ids.split("\\s", -1)) {
                 String[] parts = id.split(":", 2);
                 results.add(id + " "
-                        + outcome(() -> zk.getACL(
+                        + resultOrError(() -> zk.getACL(
                                 zk.create("/acl", null, acl(31, parts[0], parts[1]), CreateMode.EPHEMERAL_SEQUENTIAL),
                                 null)));
             }
@@ -136,87 +137,88 @@ class SameAsZooKeeperTest {
         return results;
     }
 
-    private static String outcome(Callable<?> call) {
+    private static String resultOrError(Callable<?> call) {
         try {
             return String.valueOf(call.call());
         } catch (KeeperException e) {
-            return e.code() + " " + (e.getResults() == null ? "" : Side.told(e.getResults()));
+            return e.code() + " " + (e.getResults() == null ? "" : ServerDriver.describe(e.getResults()));
         } catch (Exception e) {
             throw new AssertionError(e);
         }
     }
 
     /** Runs random requests from two sessions against one server, under a separate root node for each seed. */
-    private static final class Side {
+    private static final class ServerDriver {
         private final ZooKeeper[] sessions = new ZooKeeper[2];
         private final Queue<String> events = new ConcurrentLinkedQueue<>();
         private final String address;
         private final Random random;
 
-        Side(String server, long seed) throws Exception {
+        ServerDriver(String server, long seed) throws Exception {
             address = server + "/" + seed;
             random = new Random(seed);
-            open(0);
-            open(1);
+            openSession(0);
+            openSession(1);
             sessions[0].create("/", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
 
-        private void open(int which) throws IOException {
-            sessions[which] = new ZooKeeper(address, 40_000, event -> {
+        private void openSession(int sessionIndex) throws IOException {
+            sessions[sessionIndex] = new ZooKeeper(address, 40_000, event -> {
                 if (event.getPath() != null) {
-                    events.add(which + " " + event.getType() + " " + event.getPath());
+                    events.add(sessionIndex + " " + event.getType() + " " + event.getPath());
                 }
             });
-            if (which == 0) {
-                sessions[which].addAuthInfo("digest", "ann:secret".getBytes(UTF_8));
+            if (sessionIndex == 0) {
+                sessions[sessionIndex].addAuthInfo("digest", "ann:secret".getBytes(UTF_8));
             }
         }
 
-        String step() throws Exception {
-            int which = random.nextInt(2);
+        String runRandomRequest() throws Exception {
+            int sessionIndex = random.nextInt(2);
             int kind = random.nextInt(20);
-            String path = path();
+            String path = randomPath();
             String result;
             try {
-                result = String.valueOf(call(which, kind, path));
+                result = String.valueOf(call(sessionIndex, kind, path));
             } catch (KeeperException e) {
-                result = e.code() + " " + (e.getResults() == null ? "" : told(e.getResults()));
+                result = e.code() + " " + (e.getResults() == null ? "" : describe(e.getResults()));
             }
             // The sync callback runs after all earlier watch events have been delivered.
             for (ZooKeeper session : sessions) {
                 CompletableFuture<Integer> synced = new CompletableFuture<>();
-                session.sync("/", (code, same, context) -> synced.complete(code), null);
+                session.sync("/", (code, syncedPath, context) -> synced.complete(code), null);
                 assertThat(synced.get()).isZero();
             }
-            List<String> heard = events.stream().sorted().toList();
+            List<String> received = events.stream().sorted().toList();
             events.clear();
-            return "session " + which + ", call " + kind + " " + path + ": " + result + " " + heard;
+            return "session " + sessionIndex + ", call " + kind + " " + path + ": " + result + " " + received;
         }
 
-        private Object call(int which, int kind, String path) throws Exception {
-            ZooKeeper zk = sessions[which];
+        private Object call(int sessionIndex, int kind, String path) throws Exception {
+            ZooKeeper zk = sessions[sessionIndex];
             Stat stat = new Stat();
             return switch (kind) {
-                case 0, 1, 2, 3 -> create(zk, path, stat) + told(stat);
+                case 0, 1, 2, 3 -> create(zk, path, stat) + describe(stat);
                 case 4, 5, 6 -> {
-                    zk.delete(path, version());
+                    zk.delete(path, randomVersion());
                     yield "deleted";
                 }
-                case 7, 8 -> told(zk.setData(path, data(), version()));
-                case 9 -> told(zk.exists(path, true));
-                case 10 -> Arrays.toString(zk.getData(path, true, stat)) + told(stat);
-                case 11 -> new TreeSet<>(zk.getChildren(path, true, stat)) + told(stat);
+                case 7, 8 -> describe(zk.setData(path, randomData(), randomVersion()));
+                case 9 -> describe(zk.exists(path, true));
+                case 10 -> Arrays.toString(zk.getData(path, true, stat)) + describe(stat);
+                case 11 -> new TreeSet<>(zk.getChildren(path, true, stat)) + describe(stat);
                 case 12 ->
-                    told(zk.setACL(path, ACLS.get(random.nextBoolean() ? 0 : random.nextInt(ACLS.size())), version()));
-                case 13 -> zk.getACL(path, stat) + told(stat);
+                    describe(zk.setACL(
+                            path, ACLS.get(random.nextBoolean() ? 0 : random.nextInt(ACLS.size())), randomVersion()));
+                case 13 -> zk.getACL(path, stat) + describe(stat);
                 case 14, 15 ->
-                    told(zk.multi(Stream.of(path, path(), path())
+                    describe(zk.multi(Stream.of(path, randomPath(), randomPath())
                             .distinct()
-                            .map(this::op)
+                            .map(this::randomOp)
                             .toList()));
                 case 16 ->
                     zk.getEphemerals().size() + " " + zk.getAllChildrenNumber("/") + " "
-                            + told(zk.multi(List.of(Op.getData(path), Op.getChildren(path()))));
+                            + describe(zk.multi(List.of(Op.getData(path), Op.getChildren(randomPath()))));
                 case 17 -> {
                     zk.addWatch(
                             path, random.nextBoolean() ? AddWatchMode.PERSISTENT : AddWatchMode.PERSISTENT_RECURSIVE);
@@ -226,7 +228,7 @@ class SameAsZooKeeperTest {
                     zk.removeAllWatches(path, Watcher.WatcherType.Any, false);
                     yield "unwatched";
                 }
-                default -> reopen(which);
+                default -> reopenSession(sessionIndex);
             };
         }
 
@@ -236,44 +238,46 @@ class SameAsZooKeeperTest {
          */
         private String create(ZooKeeper zk, String path, Stat stat) throws Exception {
             CreateMode mode = MODES.get(random.nextInt(MODES.size()));
-            return zk.create(mode.isContainer() ? "/container" : path, data(), Ids.OPEN_ACL_UNSAFE, mode, stat);
+            return zk.create(mode.isContainer() ? "/container" : path, randomData(), Ids.OPEN_ACL_UNSAFE, mode, stat);
         }
 
-        private String reopen(int which) throws Exception {
-            assertThat(sessions[which].close(60_000)).isTrue();
-            events.removeIf(event -> event.startsWith(which + " "));
-            open(which);
+        private String reopenSession(int sessionIndex) throws Exception {
+            assertThat(sessions[sessionIndex].close(60_000)).isTrue();
+            events.removeIf(event -> event.startsWith(sessionIndex + " "));
+            openSession(sessionIndex);
             return "closed";
         }
 
-        private Op op(String path) {
+        private Op randomOp(String path) {
             return switch (random.nextInt(4)) {
-                case 0 -> Op.create(path, data(), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                case 0 -> Op.create(path, randomData(), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
                 case 1 -> Op.delete(path, -1);
-                case 2 -> Op.setData(path, data(), -1);
-                default -> Op.check(path, version());
+                case 2 -> Op.setData(path, randomData(), -1);
+                default -> Op.check(path, randomVersion());
             };
         }
 
-        private String path() {
+        private String randomPath() {
             return random.ints(1 + random.nextInt(2), 0, 3)
                     .mapToObj(name -> "/n" + name)
                     .collect(Collectors.joining());
         }
 
-        private byte @Nullable [] data() {
+        private byte @Nullable [] randomData() {
             return random.nextInt(5) == 0 ? null : new byte[random.nextInt(3)];
         }
 
-        private int version() {
+        private int randomVersion() {
             return random.nextBoolean() ? -1 : random.nextInt(2);
         }
 
-        private static List<String> told(List<OpResult> results) {
+        private static List<String> describe(List<OpResult> results) {
             return results.stream()
-                    .map(one -> one instanceof OpResult.ErrorResult error
+                    .map(result -> result instanceof OpResult.ErrorResult error
                             ? "error " + error.getErr()
-                            : one instanceof OpResult.SetDataResult set ? told(set.getStat()) : "type " + one.getType())
+                            : result instanceof OpResult.SetDataResult set
+                                    ? describe(set.getStat())
+                                    : "type " + result.getType())
                     .toList();
         }
 
@@ -281,7 +285,7 @@ class SameAsZooKeeperTest {
          * Describes a node's stat for comparison. The servers assign different zxids, so only their relative order is
          * included.
          */
-        private static String told(@Nullable Stat stat) {
+        private static String describe(@Nullable Stat stat) {
             return stat == null
                     ? "none"
                     : List.of(

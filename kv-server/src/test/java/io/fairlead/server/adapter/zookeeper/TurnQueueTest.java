@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class TurnQueueTest {
     @Test
-    void a_connection_that_needs_another_turn_goes_after_those_that_wait() {
+    void requeued_connection_runs_after_those_already_waiting() {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
         TurnQueue turns = new TurnQueue(channel.eventLoop());

@@ -68,7 +68,7 @@ class ZooKeeperAdapterTest {
         return zk.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, mode);
     }
 
-    private static String ask(EmbeddedMember member, byte[] bytes) throws IOException {
+    private static String sendRawRequest(EmbeddedMember member, byte[] bytes) throws IOException {
         try (Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(),
                 URI.create("//" + member.zooKeeper()).getPort())) {
@@ -78,9 +78,9 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
-    void watches_fire_at_the_next_member_for_what_was_missed_between(EmbeddedKv kv) throws Exception {
-        EmbeddedMember leader = AdapterSupport.leader(kv);
-        EmbeddedMember first = AdapterSupport.other(kv, leader);
+    void watches_fire_after_reconnecting_for_changes_missed_while_disconnected(EmbeddedKv kv) throws Exception {
+        EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
+        EmbeddedMember first = AdapterSupport.otherRunningMember(kv, leader);
         EmbeddedMember next = kv.members().stream()
                 .filter(member -> member != leader && member != first)
                 .findFirst()
@@ -110,10 +110,11 @@ class ZooKeeperAdapterTest {
 
     @Test
     @Tag("extended") // Compares two real timeouts, so a pause can reverse their order.
-    void a_client_of_a_member_that_is_cut_off_knows_before_its_nodes_go(EmbeddedKv kv) throws Exception {
-        EmbeddedMember leader = AdapterSupport.leader(kv);
+    void client_of_a_partitioned_member_is_disconnected_before_its_ephemerals_are_deleted(EmbeddedKv kv)
+            throws Exception {
+        EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
         ZooKeeper holder = connect(6_000, leader);
-        ZooKeeper rival = connect(40_000, AdapterSupport.other(kv, leader));
+        ZooKeeper rival = connect(40_000, AdapterSupport.otherRunningMember(kv, leader));
         create(holder, "/held", CreateMode.EPHEMERAL);
         rival.sync("/");
         rival.getData("/held", true, null);
@@ -128,8 +129,8 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
-    void a_wrong_password_takes_no_session_and_disturbs_none(EmbeddedKv kv) throws Exception {
-        EmbeddedMember member = AdapterSupport.leader(kv);
+    void wrong_session_password_is_rejected_without_affecting_the_session(EmbeddedKv kv) throws Exception {
+        EmbeddedMember member = AdapterSupport.awaitLeader(kv);
         ZooKeeper owner = connect(40_000, member);
         opened.add(new ZooKeeper(
                 member.zooKeeper(),
@@ -142,8 +143,8 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
-    void calls_that_wait_for_no_answer_happen_in_their_order_and_events_come_first(EmbeddedKv kv) throws Exception {
-        ZooKeeper zk = connect(40_000, AdapterSupport.other(kv, AdapterSupport.leader(kv)));
+    void pipelined_requests_run_in_order_and_watch_events_precede_responses(EmbeddedKv kv) throws Exception {
+        ZooKeeper zk = connect(40_000, AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv)));
         create(zk, "/order", CreateMode.PERSISTENT);
         List<String> expected = new ArrayList<>();
         for (int version = 0; version < 5000; version++) {
@@ -165,33 +166,34 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
-    void a_node_goes_when_its_time_to_live_is_over(EmbeddedKv kv) throws Exception {
-        ZooKeeper zk = connect(40_000, AdapterSupport.leader(kv));
+    void node_is_deleted_when_its_ttl_expires(EmbeddedKv kv) throws Exception {
+        ZooKeeper zk = connect(40_000, AdapterSupport.awaitLeader(kv));
         zk.addWatch("/brief", AddWatchMode.PERSISTENT);
         zk.create("/brief", new byte[1_000_000], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 100);
         assertThat(List.of(events.take(), events.take())).containsExactly("NodeCreated /brief", "NodeDeleted /brief");
     }
 
     @Test
-    void monitors_are_answered_and_nonsense_is_not(EmbeddedKv kv) throws Exception {
-        EmbeddedMember leader = AdapterSupport.leader(kv);
-        assertThat(ask(leader, "ruok".getBytes(UTF_8))).isEqualTo("imok");
-        assertThat(ask(leader, "stat\n".getBytes(UTF_8))).contains("Clients:\n /127.0.0.1:", "Mode: leader\n");
-        assertThat(ask(AdapterSupport.other(kv, leader), "mntr".getBytes(UTF_8)))
+    void four_letter_commands_get_responses_and_garbage_gets_none(EmbeddedKv kv) throws Exception {
+        EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
+        assertThat(sendRawRequest(leader, "ruok".getBytes(UTF_8))).isEqualTo("imok");
+        assertThat(sendRawRequest(leader, "stat\n".getBytes(UTF_8)))
+                .contains("Clients:\n /127.0.0.1:", "Mode: leader\n");
+        assertThat(sendRawRequest(AdapterSupport.otherRunningMember(kv, leader), "mntr".getBytes(UTF_8)))
                 .contains("zk_server_state\tfollower\n");
-        eventually(() -> assertThat(ask(leader, "mntr".getBytes(UTF_8)))
+        eventually(() -> assertThat(sendRawRequest(leader, "mntr".getBytes(UTF_8)))
                 .contains("zk_followers\t2\n", "zk_synced_followers\t2\n", "zk_quorum_size\t3\n"));
-        assertThat(ask(leader, new byte[] {-1, 0, 0, 0})).isEmpty();
-        assertThat(ask(leader, new byte[] {0, 0, 0, 2, 7, 7})).isEmpty();
+        assertThat(sendRawRequest(leader, new byte[] {-1, 0, 0, 0})).isEmpty();
+        assertThat(sendRawRequest(leader, new byte[] {0, 0, 0, 2, 7, 7})).isEmpty();
     }
 
     @Test
-    void connections_are_listed_as_the_parsers_of_monitors_expect_them(EmbeddedKv kv) throws Exception {
-        EmbeddedMember leader = AdapterSupport.leader(kv);
+    void cons_command_lists_connections_in_zookeeper_format(EmbeddedKv kv) throws Exception {
+        EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
         ZooKeeper zk = connect(40_000, leader);
         create(zk, "/listed", CreateMode.EPHEMERAL);
 
-        assertThat(ask(leader, "cons".getBytes(UTF_8)))
+        assertThat(sendRawRequest(leader, "cons".getBytes(UTF_8)))
                 .containsPattern(" /127.0.0.1:\\d+\\[1]\\(queued=0,recved=\\d+,sent=\\d+,sid=0x"
                         + Long.toHexString(zk.getSessionId())
                         + ",lop=(CREA|PING),est=\\d+,to=40000,lcxid=0x1,lzxid=0x\\w+,lresp=\\d+,llat=\\d+,minlat=\\d+"
@@ -199,10 +201,10 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
-    void a_digest_signs_a_user_in_whose_roles_count() throws Exception {
+    void digest_authentication_applies_the_users_roles() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             EmbeddedMember member = kv.members().get(0);
-            AdapterSupport.enableUsers(AdapterSupport.http(member), "@sys/zookeeper/tree/app");
+            AdapterSupport.enableAuthentication(AdapterSupport.http(member), "@sys/zookeeper/tree/app");
             ZooKeeper zk = connect(40_000, member);
             zk.addAuthInfo("digest", "app:wrong".getBytes(UTF_8));
             assertThatThrownBy(() -> create(zk, "/app", CreateMode.PERSISTENT))
@@ -216,7 +218,7 @@ class ZooKeeperAdapterTest {
                         new byte[0],
                         Ids.CREATOR_ALL_ACL,
                         CreateMode.PERSISTENT,
-                        (code, same, context, name) -> events.add(path + " " + code),
+                        (code, createdPath, context, name) -> events.add(path + " " + code),
                         null);
             }
 
@@ -237,27 +239,28 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
-    void short_writes_to_a_long_node_take_several_commands_and_all_happen(EmbeddedKv kv) throws Exception {
-        ZooKeeper zk = connect(40_000, AdapterSupport.leader(kv));
+    void small_writes_to_a_large_node_are_split_across_log_entries(EmbeddedKv kv) throws Exception {
+        ZooKeeper zk = connect(40_000, AdapterSupport.awaitLeader(kv));
         zk.create("/long", new byte[1_000_000], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        long before = AdapterSupport.leader(kv).server().replica().standing().commitIndex();
+        long before =
+                AdapterSupport.awaitLeader(kv).server().replica().standing().commitIndex();
         for (int version = 0; version < 30; version++) {
             zk.setACL("/long", Ids.OPEN_ACL_UNSAFE, version, (code, path, context, stat) -> {}, null);
         }
         assertThat(zk.exists("/long", false).getAversion()).isEqualTo(30);
-        assertThat(AdapterSupport.leader(kv).server().replica().standing().commitIndex())
+        assertThat(AdapterSupport.awaitLeader(kv).server().replica().standing().commitIndex())
                 .isGreaterThan(before + 4);
     }
 
     @Test
-    void a_write_of_a_connection_that_has_lost_its_session_has_no_effect(EmbeddedKv kv) throws Exception {
-        ZooKeeper zk = connect(40_000, AdapterSupport.leader(kv));
+    void write_of_a_connection_that_has_lost_its_session_has_no_effect(EmbeddedKv kv) throws Exception {
+        ZooKeeper zk = connect(40_000, AdapterSupport.awaitLeader(kv));
         TreeRequest late = TreeRequest.newBuilder()
                 .setSession(zk.getSessionId())
                 .setAttachment(1)
                 .addWrites(TreeWrite.newBuilder().addOps(TreeOps.create("/late", Znode.newBuilder())))
                 .build();
-        KvResult result = AdapterSupport.leader(kv)
+        KvResult result = AdapterSupport.awaitLeader(kv)
                 .server()
                 .replica()
                 .write(Caller.SERVER, KvCommand.Kind.TREE, late)

@@ -66,13 +66,13 @@ class ZooKeeperLimitsTest {
         }
 
         /** Returns the error code of the next reply. */
-        int error() throws IOException {
+        int readErrorCode() throws IOException {
             return receive().getInt(Integer.BYTES + Long.BYTES);
         }
 
         int call(ByteBuf request) throws IOException {
             write(request);
-            return error();
+            return readErrorCode();
         }
 
         @Override
@@ -102,7 +102,7 @@ class ZooKeeperLimitsTest {
         });
     }
 
-    private static ByteBuf create(String path, int dataBytes) {
+    private static ByteBuf createRequest(String path, int dataBytes) {
         return request(OpCode.CREATE, path, out -> {
             Jute.writeString(
                     out.writeInt(dataBytes).writeZero(dataBytes).writeInt(1).writeInt(31), "world");
@@ -111,11 +111,11 @@ class ZooKeeperLimitsTest {
         });
     }
 
-    private static ByteBuf watch(String path) {
+    private static ByteBuf addWatchRequest(String path) {
         return request(OpCode.ADD_WATCH, path, out -> out.writeInt(0));
     }
 
-    private static ByteBuf setWatches(String path) {
+    private static ByteBuf setWatchesRequest(String path) {
         return frame(out -> {
             Jute.writeString(
                     out.writeInt(-8)
@@ -129,7 +129,7 @@ class ZooKeeperLimitsTest {
     }
 
     @Test
-    void a_large_connect_request_is_refused_at_its_length(EmbeddedKv kv) throws Exception {
+    void oversized_connect_request_is_rejected_by_its_length_prefix(EmbeddedKv kv) throws Exception {
         long before = ZooKeeperLimits.HANDSHAKE.timesExceeded();
         try (Client client = new Client(kv)) {
             client.write(Unpooled.buffer().writeInt(100_000));
@@ -142,17 +142,19 @@ class ZooKeeperLimitsTest {
     void long_and_deep_paths_are_refused_in_order_and_the_session_continues(EmbeddedKv kv) throws Exception {
         try (Client client = Client.withSession(kv)) {
             client.write(Unpooled.wrappedBuffer(
-                    create("/before", 0),
-                    create("/" + "x".repeat(40_000), 0),
-                    watch("/a".repeat(300)),
-                    create("/after", 0)));
-            assertThat(new int[] {client.error(), client.error(), client.error(), client.error()})
+                    createRequest("/before", 0),
+                    createRequest("/" + "x".repeat(40_000), 0),
+                    addWatchRequest("/a".repeat(300)),
+                    createRequest("/after", 0)));
+            assertThat(new int[] {
+                        client.readErrorCode(), client.readErrorCode(), client.readErrorCode(), client.readErrorCode()
+                    })
                     .containsExactly(0, QUOTA_EXCEEDED, QUOTA_EXCEEDED, 0);
         }
     }
 
     @Test
-    void a_multi_with_too_many_operations_is_refused(EmbeddedKv kv) throws Exception {
+    void multi_with_too_many_operations_is_refused(EmbeddedKv kv) throws Exception {
         try (Client client = Client.withSession(kv)) {
             ByteBuf multi = frame(out -> {
                 out.writeInt(1).writeInt(OpCode.MULTI);
@@ -171,27 +173,28 @@ class ZooKeeperLimitsTest {
         MemoryBudget memory = memory(kv);
         try (Client client = Client.withSession(kv);
                 MemoryBudget.Account others = memory.open(Use.SUBSCRIPTIONS)) {
-            assertThat(client.call(watch("/" + "w".repeat(30_000)))).isZero();
+            assertThat(client.call(addWatchRequest("/" + "w".repeat(30_000)))).isZero();
             assertThat(memory.bytes(Use.SUBSCRIPTIONS)).isGreaterThan(30_000);
             others.charge(memory.maxBytes(Use.SUBSCRIPTIONS));
-            assertThat(client.call(watch("/more"))).isEqualTo(QUOTA_EXCEEDED);
-            assertThatThrownBy(() -> client.call(setWatches("/restored"))).isInstanceOf(IOException.class);
+            assertThat(client.call(addWatchRequest("/more"))).isEqualTo(QUOTA_EXCEEDED);
+            assertThatThrownBy(() -> client.call(setWatchesRequest("/restored")))
+                    .isInstanceOf(IOException.class);
         }
         eventually(() -> assertThat(memory.bytes(Use.SUBSCRIPTIONS)).isZero());
     }
 
     @Test
-    void a_large_request_waits_for_memory_while_small_ones_are_served(EmbeddedKv kv) throws Exception {
+    void large_request_waits_for_memory_while_small_ones_are_served(EmbeddedKv kv) throws Exception {
         MemoryBudget memory = memory(kv);
         long filled = memory.maxBytes(Use.REQUESTS) / 4 * 3;
         try (Client large = Client.withSession(kv);
                 Client small = Client.withSession(kv)) {
-            ByteBuf request = create("/waits", 100_000);
+            ByteBuf request = createRequest("/waits", 100_000);
             try (MemoryBudget.Account others = memory.open(Use.REQUESTS)) {
                 others.charge(filled);
                 large.write(request.readSlice(30_000));
                 eventually(() -> assertThat(memory.bytes(Use.REQUESTS)).isGreaterThan(filled));
-                assertThat(small.call(create("/passes", 10))).isZero();
+                assertThat(small.call(createRequest("/passes", 10))).isZero();
             }
             assertThat(large.call(request)).isZero();
         }
@@ -202,14 +205,14 @@ class ZooKeeperLimitsTest {
     @Tag("extended")
     void clients_that_stop_sending_or_reading_lose_only_their_own_connections(EmbeddedKv kv) throws Exception {
         MemoryBudget memory = memory(kv);
-        try (Client silent = Client.withSession(kv);
-                Client deaf = Client.withSession(kv);
+        try (Client stalledSender = Client.withSession(kv);
+                Client stalledReader = Client.withSession(kv);
                 Client healthy = Client.withSession(kv);
                 MemoryBudget.Account others = memory.open(Use.RESPONSES)) {
-            assertThat(healthy.call(create("/large", 1_000_000))).isZero();
-            silent.write(create("/unfinished", 1_000_000).readSlice(500_000));
+            assertThat(healthy.call(createRequest("/large", 1_000_000))).isZero();
+            stalledSender.write(createRequest("/unfinished", 1_000_000).readSlice(500_000));
             for (int i = 0; i < 50; i++) {
-                deaf.write(request(OpCode.GET_DATA, "/large", out -> out.writeBoolean(false)));
+                stalledReader.write(request(OpCode.GET_DATA, "/large", out -> out.writeBoolean(false)));
             }
             eventually(() -> assertThat(memory.bytes(Use.REQUESTS)).isGreaterThan(500_000));
             eventually(() -> assertThat(memory.bytes(Use.RESPONSES)).isGreaterThan(500_000));
@@ -221,32 +224,33 @@ class ZooKeeperLimitsTest {
                 assertThat(memory.bytes(Use.REQUESTS)).isZero();
                 assertThat(memory.bytes(Use.RESPONSES)).isEqualTo(others.bytes());
             });
-            assertThat(silent.in.read()).isEqualTo(-1);
-            assertThat(healthy.call(create("/still", 10))).isZero();
+            assertThat(stalledSender.in.read()).isEqualTo(-1);
+            assertThat(healthy.call(createRequest("/still", 10))).isZero();
         }
     }
 
     @Test
     @Tag("extended")
-    void a_session_without_a_user_keeps_no_watch_and_reaches_no_log() throws Exception {
+    void unauthenticated_session_cannot_set_watches_or_write_to_the_log() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
-            AdapterSupport.enableUsers(AdapterSupport.http(member(kv)), "@sys/zookeeper/tree/app");
+            AdapterSupport.enableAuthentication(AdapterSupport.http(member(kv)), "@sys/zookeeper/tree/app");
             try (Client client = Client.withSession(kv)) {
                 long index = member(kv).server().replica().standing().commitIndex();
-                assertThat(client.call(setWatches("/app"))).isZero();
+                assertThat(client.call(setWatchesRequest("/app"))).isZero();
                 assertThat(memory(kv).bytes(Use.SUBSCRIPTIONS)).isZero();
-                assertThat(client.call(create("/app", 10))).isEqualTo(Reason.NO_AUTH.code());
+                assertThat(client.call(createRequest("/app", 10))).isEqualTo(Reason.NO_AUTH.code());
                 assertThat(member(kv).server().replica().standing().commitIndex())
                         .isEqualTo(index);
 
-                ByteBuf large = create("/app", 100_000);
+                ByteBuf large = createRequest("/app", 100_000);
                 assertThat(client.call(large.readSlice(100))).isEqualTo(Reason.NO_AUTH.code());
                 ByteBuf login = frame(out -> {
                     Jute.writeString(out.writeInt(-4).writeInt(OpCode.AUTH).writeInt(0), "digest");
                     Jute.writeString(out, "app:app");
                 });
-                client.write(Unpooled.wrappedBuffer(large, login, create("/app", 50_000)));
-                assertThat(new int[] {client.error(), client.error()}).containsExactly(0, 0);
+                client.write(Unpooled.wrappedBuffer(large, login, createRequest("/app", 50_000)));
+                assertThat(new int[] {client.readErrorCode(), client.readErrorCode()})
+                        .containsExactly(0, 0);
             }
         }
     }
@@ -266,7 +270,7 @@ class ZooKeeperLimitsTest {
     }
 
     @Test
-    void a_refused_http_create_leaves_no_parents(EmbeddedKv kv) {
+    void refused_http_create_leaves_no_parents(EmbeddedKv kv) {
         HttpTester http = AdapterSupport.http(member(kv));
         String limit = "{\"key\":\"%s\",\"value\":\"%s\"}"
                 .formatted(base64("@sys/limits/prefix/@sys/zookeeper/tree/few/"), base64("keys=2"));
@@ -284,13 +288,13 @@ class ZooKeeperLimitsTest {
     }
 
     @Test
-    void what_is_remembered_about_service_nodes_counts_as_index_memory(EmbeddedKv kv) throws Exception {
+    void tracked_service_nodes_count_as_index_memory(EmbeddedKv kv) throws Exception {
         IndexAllowance indexes = member(kv).server().replica().indexes();
         AdapterSupport.http(member(kv)).send("POST", "/znodes/v1/services/counted", "");
         try (Client client = Client.withSession(kv)) {
             long before = indexes.neededBytes();
 
-            assertThat(client.call(create("/services/counted/" + "n".repeat(30_000), 0)))
+            assertThat(client.call(createRequest("/services/counted/" + "n".repeat(30_000), 0)))
                     .isZero();
 
             // The tree alone accounts for twice the name's length; anything beyond that is the tracked service node.
@@ -299,19 +303,20 @@ class ZooKeeperLimitsTest {
     }
 
     @Test
-    void a_large_subtree_is_counted_in_the_order_of_requests(EmbeddedKv kv) throws Exception {
+    void counting_a_large_subtree_preserves_request_order(EmbeddedKv kv) throws Exception {
         try (Client client = Client.withSession(kv)) {
-            ByteBuf creates = Unpooled.buffer().writeBytes(create("/wide", 0)).writeBytes(create("/wider", 0));
+            ByteBuf creates =
+                    Unpooled.buffer().writeBytes(createRequest("/wide", 0)).writeBytes(createRequest("/wider", 0));
             for (int i = 0; i < 2_100; i++) {
-                creates.writeBytes(create("/wide/" + i, 0));
+                creates.writeBytes(createRequest("/wide/" + i, 0));
             }
             client.write(creates.writeBytes(request(OpCode.GET_ALL_CHILDREN_NUMBER, "/wide", out -> {}))
-                    .writeBytes(create("/wide/later", 0)));
+                    .writeBytes(createRequest("/wide/later", 0)));
             for (int i = 0; i < 2_102; i++) {
-                assertThat(client.error()).isZero();
+                assertThat(client.readErrorCode()).isZero();
             }
             assertThat(client.receive().getInt(2 * Integer.BYTES + Long.BYTES)).isEqualTo(2_100);
-            assertThat(client.error()).isZero();
+            assertThat(client.readErrorCode()).isZero();
         }
     }
 

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.Teams;
 import io.fairlead.server.auth.SaslSecrets;
 import io.fairlead.server.embedded.EmbeddedKv;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class ZooKeeperOptionsTest {
     private static final List<ZooKeeper> OPENED = new ArrayList<>();
     private static EmbeddedKv kv;
     private static HttpTester http;
-    private static Teams teams;
+    private static AuthFixture teams;
 
     @BeforeAll
     static void start() {
@@ -51,7 +51,7 @@ class ZooKeeperOptionsTest {
                         "--zookeeper-max-buffer-bytes=16777216")
                 .start();
         http = AdapterSupport.http(kv.members().get(0));
-        teams = Teams.enable(http).user("ann", "write znode /ann").user("bob", "write znode /bob");
+        teams = AuthFixture.enableAuth(http).addUser("ann", "write znode /ann").addUser("bob", "write znode /bob");
         // Only JAAS sections named like "user:password" exist, so other clients in this JVM do not use SASL.
         Configuration.setConfiguration(new Configuration() {
             @Override
@@ -92,7 +92,7 @@ class ZooKeeperOptionsTest {
         eventually(() -> assertThat(zk.getState()).isEqualTo(ZooKeeper.States.AUTH_FAILED));
     }
 
-    private static String ask(String word) throws IOException {
+    private static String sendFourLetterWord(String word) throws IOException {
         int port = URI.create("//" + kv.members().get(0).zooKeeper()).getPort();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(word.getBytes(UTF_8));
@@ -102,7 +102,7 @@ class ZooKeeperOptionsTest {
     }
 
     @Test
-    void a_sasl_user_has_its_roles_and_its_identity_in_acls() throws Exception {
+    void sasl_user_has_its_roles_and_its_identity_in_acls() throws Exception {
         ZooKeeper zk = connect("ann:ann", 40_000);
         zk.create("/ann", null, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
 
@@ -115,21 +115,21 @@ class ZooKeeperOptionsTest {
     }
 
     @Test
-    void a_password_change_ends_the_session_and_the_old_secret() throws Exception {
+    void password_change_ends_the_session_and_the_old_secret() throws Exception {
         ZooKeeper root = connect("root:root", 40_000);
         connect("bob:bob", 40_000).create("/bob", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
-        teams.call("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"password\":\"né\"}");
+        teams.sendAsRoot("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"password\":\"né\"}");
         eventually(() -> assertThat(root.exists("/bob", false)).isNull());
         assertRejected("bob:bob");
         assertThat(connect("bob:né", 40_000).exists("/bob", false)).isNull();
 
-        teams.call("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"hashedPassword\":\"aGFzaA==\"}");
+        teams.sendAsRoot("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"hashedPassword\":\"aGFzaA==\"}");
         assertRejected("bob:né");
     }
 
     @Test
-    void a_secret_counts_only_with_the_password_hash_that_was_set_with_it() {
+    void sasl_secret_is_invalid_after_the_password_hash_changes() {
         ByteString hash = ByteString.copyFromUtf8("first");
         User.Builder user = User.newBuilder().setPassword(hash).setSaslSecret(SaslSecrets.create("a", "b", hash));
 
@@ -140,7 +140,7 @@ class ZooKeeperOptionsTest {
     }
 
     @Test
-    void the_options_bound_session_timeouts_and_znodes() throws Exception {
+    void options_bound_session_timeouts_and_znodes() throws Exception {
         ZooKeeper zk = connect("root:root", 600_000);
         zk.create("/large", new byte[16_777_100], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
@@ -148,19 +148,22 @@ class ZooKeeperOptionsTest {
         assertThat(zk.exists("/large", false).getDataLength()).isEqualTo(16_777_100);
         assertThatThrownBy(() -> zk.setData("/large", new byte[16_777_216], -1))
                 .isInstanceOf(KeeperException.ConnectionLossException.class);
-        assertThat(ask("conf")).contains("minSessionTimeout=2000\nmaxSessionTimeout=120000\njute.maxbuffer=16777216\n");
-        assertThat(ask("mntr")).contains("zk_server_state\tstandalone\n").doesNotContain("followers");
+        assertThat(sendFourLetterWord("conf"))
+                .contains("minSessionTimeout=2000\nmaxSessionTimeout=120000\njute.maxbuffer=16777216\n");
+        assertThat(sendFourLetterWord("mntr"))
+                .contains("zk_server_state\tstandalone\n")
+                .doesNotContain("followers");
     }
 
     @Test
-    void an_instance_of_nacos_has_the_uri_that_spring_cloud_reads() throws Exception {
+    void instance_of_nacos_has_the_uri_that_spring_cloud_reads() throws Exception {
         ZooKeeper zk = connect("root:root", 40_000);
         http.send(
                 "POST",
                 "/nacos/v1/ns/instance?serviceName=pay&ip=192.0.2.1&port=8080"
                         + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000",
                 "",
-                teams.root());
+                teams.rootHeader());
 
         eventually(() -> assertThat(zk.exists("/services/pay", false)).isNotNull());
         eventually(() -> assertThat(zk.getChildren("/services/pay", false)).hasSize(1));

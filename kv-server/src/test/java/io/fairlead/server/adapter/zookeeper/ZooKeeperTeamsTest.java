@@ -9,8 +9,8 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.Teams;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import java.io.DataInputStream;
@@ -58,7 +58,7 @@ class ZooKeeperTeamsTest {
     private static EmbeddedKv kv;
     private static EmbeddedMember member;
     private static HttpTester http;
-    private static Teams teams;
+    private static AuthFixture teams;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -69,14 +69,14 @@ class ZooKeeperTeamsTest {
         member = kv.members().get(0);
         http = AdapterSupport.http(member);
         http.send("POST", "/znodes/v1/services/old/1", new String(INSTANCE, UTF_8));
-        teams = Teams.enable(http)
-                .user("a", "write znode /apps/a")
-                .user("b", "write znode /apps/b")
-                .user("orders", "write service a-*")
-                .user("reader", "read service *")
-                .user("broad", "write znode /services")
-                .role("guests", "write znode /open")
-                .anonymous("zookeeper", "guests");
+        teams = AuthFixture.enableAuth(http)
+                .addUser("a", "write znode /apps/a")
+                .addUser("b", "write znode /apps/b")
+                .addUser("orders", "write service a-*")
+                .addUser("reader", "read service *")
+                .addUser("broad", "write znode /services")
+                .addRole("guests", "write znode /open")
+                .setAnonymousRole("zookeeper", "guests");
     }
 
     @AfterAll
@@ -98,7 +98,7 @@ class ZooKeeperTeamsTest {
         eventually(() -> assertThat(closing).noneMatch(Thread::isAlive));
     }
 
-    private CuratorFramework curator(String credentials, String namespace) throws InterruptedException {
+    private CuratorFramework connectCurator(String credentials, String namespace) throws InterruptedException {
         CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
                 .connectString(member.zooKeeper())
                 .namespace(namespace.isEmpty() ? null : namespace)
@@ -114,7 +114,7 @@ class ZooKeeperTeamsTest {
         return client;
     }
 
-    private ZooKeeper plain(String credentials) throws IOException {
+    private ZooKeeper connectZooKeeper(String credentials) throws IOException {
         ZooKeeper zk = new ZooKeeper(member.zooKeeper(), 40_000, event -> {
             if (event.getPath() != null) {
                 events.add(event.getType() + " " + event.getPath());
@@ -135,7 +135,7 @@ class ZooKeeperTeamsTest {
         assertThatThrownBy(call).isInstanceOf(KeeperException.NoAuthException.class);
     }
 
-    private static ServiceDiscovery<Object> discovery(CuratorFramework client) throws Exception {
+    private static ServiceDiscovery<Object> startDiscovery(CuratorFramework client) throws Exception {
         ServiceDiscovery<Object> discovery = ServiceDiscoveryBuilder.builder(Object.class)
                 .client(client)
                 .basePath("/services")
@@ -144,14 +144,14 @@ class ZooKeeperTeamsTest {
         return discovery;
     }
 
-    private static List<String> ids(String service) {
-        return http.send("GET", "/registry/v1/services/" + service, "", teams.root())
+    private static List<String> instanceIds(String service) {
+        return http.send("GET", "/registry/v1/services/" + service, "", teams.rootHeader())
                 .json()
                 .findValuesAsText("id");
     }
 
     private static void register(String service, String id) {
-        teams.call(
+        teams.sendAsRoot(
                 "PUT",
                 "/registry/v1/services/" + service + "/instances/" + id,
                 "{\"ttlSeconds\":0,\"host\":\"192.0.2.2\",\"port\":80}");
@@ -165,7 +165,7 @@ class ZooKeeperTeamsTest {
     }
 
     /** Resumes a session on a new connection, without credentials. Returns whether the session is still there. */
-    private static boolean resume(long id, byte[] password) throws IOException {
+    private static boolean resumeSession(long id, byte[] password) throws IOException {
         try (Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(),
                 URI.create("//" + member.zooKeeper()).getPort())) {
@@ -184,8 +184,8 @@ class ZooKeeperTeamsTest {
 
     @Test
     void one_znode_grant_is_enough_for_the_recipes() throws Exception {
-        teams.user("deep", "write znode /org/unit/deep");
-        CuratorFramework client = curator("any:" + teams.token("deep", "deep"), "org/unit/deep");
+        teams.addUser("deep", "write znode /org/unit/deep");
+        CuratorFramework client = connectCurator("any:" + teams.createToken("deep", "deep"), "org/unit/deep");
         try (CuratorCache cache = CuratorCache.build(client, "/settings");
                 LeaderLatch latch = new LeaderLatch(client, "/latch")) {
             cache.start();
@@ -203,9 +203,9 @@ class ZooKeeperTeamsTest {
     }
 
     @Test
-    void an_ancestor_cannot_be_used_to_store_data_or_to_lock_others_out() throws Exception {
-        teams.user("first", "write znode /shared/first");
-        ZooKeeper zk = plain("first:first");
+    void ancestor_cannot_be_used_to_store_data_or_to_lock_others_out() throws Exception {
+        teams.addUser("first", "write znode /shared/first");
+        ZooKeeper zk = connectZooKeeper("first:first");
         assertDenied(() -> zk.create("/shared", new byte[1], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         assertDenied(() -> zk.create("/shared", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT));
         assertDenied(() -> create(zk, "/shared", CreateMode.EPHEMERAL));
@@ -217,19 +217,19 @@ class ZooKeeperTeamsTest {
     }
 
     @Test
-    void a_team_sees_only_its_own_nodes() throws Exception {
-        assertThat(http.send("POST", "/znodes/v1/apps/b/db", "secret", Teams.as("b"))
+    void team_sees_only_its_own_nodes() throws Exception {
+        assertThat(http.send("POST", "/znodes/v1/apps/b/db", "secret", AuthFixture.basicAuth("b"))
                         .status())
                 .isEqualTo(201);
-        teams.call("PUT", "/znodes/v1/apps", "secret");
-        ZooKeeper a = plain("a:a");
-        ZooKeeper b = plain("b:b");
+        teams.sendAsRoot("PUT", "/znodes/v1/apps", "secret");
+        ZooKeeper a = connectZooKeeper("a:a");
+        ZooKeeper b = connectZooKeeper("b:b");
         assertThat(a.getChildren("/apps", true)).isEmpty();
         a.addWatch("/", AddWatchMode.PERSISTENT_RECURSIVE);
         b.delete("/apps/b/db", -1);
         b.delete("/apps/b", -1);
         create(b, "/apps/b", CreateMode.PERSISTENT);
-        teams.call("PUT", "/znodes/v1/apps", "another secret");
+        teams.sendAsRoot("PUT", "/znodes/v1/apps", "another secret");
         create(a, "/apps/a", CreateMode.PERSISTENT);
 
         assertThat(List.of(events.take(), events.take()))
@@ -244,23 +244,25 @@ class ZooKeeperTeamsTest {
             assertDenied(() -> a.getChildren(path, false));
             assertDenied(() -> create(a, path, CreateMode.PERSISTENT));
             assertDenied(() -> a.multi(List.of(Op.check("/apps/a", -1), Op.check(path, -1))));
-            assertThat(http.send("GET", "/znodes/v1" + path, "", Teams.as("a")).status())
+            assertThat(http.send("GET", "/znodes/v1" + path, "", AuthFixture.basicAuth("a"))
+                            .status())
                     .isEqualTo(403);
         }
-        assertThat(http.send("GET", "/znodes/v1/apps?view=children", "", Teams.as("a"))
+        assertThat(http.send("GET", "/znodes/v1/apps?view=children", "", AuthFixture.basicAuth("a"))
                         .body())
                 .contains("[\"a\"]");
-        assertThat(http.send("GET", "/znodes/v1/apps", "", Teams.as("a")).status())
+        assertThat(http.send("GET", "/znodes/v1/apps", "", AuthFixture.basicAuth("a"))
+                        .status())
                 .isEqualTo(403);
     }
 
     @Test
     void one_service_grant_is_enough_for_discovery() throws Exception {
-        ServiceDiscovery<Object> everybody = discovery(curator("reader:reader", ""));
-        CuratorFramework client = curator("orders:orders", "");
-        ServiceDiscovery<Object> team = discovery(client);
+        ServiceDiscovery<Object> allServices = startDiscovery(connectCurator("reader:reader", ""));
+        CuratorFramework client = connectCurator("orders:orders", "");
+        ServiceDiscovery<Object> team = startDiscovery(client);
         try (ServiceCache<Object> cache =
-                        everybody.serviceCacheBuilder().name("a-orders").build();
+                        allServices.serviceCacheBuilder().name("a-orders").build();
                 CuratorCache all = CuratorCache.build(client, "/services")) {
             cache.start();
             all.start();
@@ -276,37 +278,37 @@ class ZooKeeperTeamsTest {
             eventually(() -> assertThat(cache.getInstances())
                     .extracting(ServiceInstance::getId)
                     .containsExactlyInAnyOrder("curator", "rest"));
-            eventually(() -> assertThat(ids("a-orders")).containsExactlyInAnyOrder("curator", "rest"));
+            eventually(() -> assertThat(instanceIds("a-orders")).containsExactlyInAnyOrder("curator", "rest"));
             eventually(() -> assertThat(all.get("/services/a-orders/rest")).isPresent());
         }
-        assertThat(everybody.queryForNames()).contains("a-orders", "b-billing");
+        assertThat(allServices.queryForNames()).contains("a-orders", "b-billing");
         assertThat(team.queryForNames()).containsExactly("a-orders");
         assertDenied(() -> team.queryForInstances("b-billing"));
         assertDenied(() -> client.create().forPath("/services/b-billing/intruder", INSTANCE));
         assertDenied(() -> client.setData().forPath("/services", INSTANCE));
-        assertDenied(() -> everybody.registerService(
+        assertDenied(() -> allServices.registerService(
                 ServiceInstance.builder().name("a-orders").address("192.0.2.3").build()));
-        assertThat(ids("old")).as("written without authentication").containsExactly("1");
+        assertThat(instanceIds("old")).as("written without authentication").containsExactly("1");
         assertThat(events).isEmpty();
     }
 
     @Test
-    void a_dubbo_provider_needs_only_its_service() throws Exception {
-        teams.user("dubbo", "write service providers:com.a.Orders:*");
-        CuratorFramework client = curator("dubbo:dubbo", "");
+    void dubbo_provider_needs_only_its_service() throws Exception {
+        teams.addUser("dubbo", "write service providers:com.a.Orders:*");
+        CuratorFramework client = connectCurator("dubbo:dubbo", "");
         String url = URLEncoder.encode("dubbo://192.0.2.1:20880/com.a.Orders?version=1", UTF_8);
         client.create().creatingParentsIfNeeded().forPath("/dubbo/com.a.Orders/providers/" + url);
-        eventually(() -> assertThat(ids("providers:com.a.Orders:1:")).hasSize(1));
+        eventually(() -> assertThat(instanceIds("providers:com.a.Orders:1:")).hasSize(1));
         assertDenied(() -> client.create().creatingParentsIfNeeded().forPath("/dubbo/com.b.Billing/providers/" + url));
         assertDenied(() -> client.getChildren().forPath("/dubbo/config/dubbo"));
     }
 
     @Test
-    void only_a_grant_that_names_a_service_opens_it_in_the_registry() throws Exception {
-        teams.user("exact", "write znode /services/c-stock");
+    void znodes_are_shared_with_the_registry_only_with_a_grant_on_that_service() throws Exception {
+        teams.addUser("exact", "write znode /services/c-stock");
         register("c-stock", "rest");
-        ZooKeeper exact = plain("exact:exact");
-        ZooKeeper broad = plain("broad:broad");
+        ZooKeeper exact = connectZooKeeper("exact:exact");
+        ZooKeeper broad = connectZooKeeper("broad:broad");
         eventually(
                 () -> assertThat(exact.getChildren("/services/c-stock", false)).containsExactly("rest"));
         assertThat(broad.getChildren("/services", false)).doesNotContain("c-stock");
@@ -318,46 +320,47 @@ class ZooKeeperTeamsTest {
         exact.create("/services/c-stock/closed", INSTANCE, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
         exact.create("/services/c-stock/open", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
 
-        eventually(() -> assertThat(ids("c-stock")).containsExactlyInAnyOrder("rest", "open"));
+        eventually(() -> assertThat(instanceIds("c-stock")).containsExactlyInAnyOrder("rest", "open"));
         assertThat(broad.getChildren("/services/c-stock", false))
                 .containsExactlyInAnyOrder("intruder", "closed", "open");
         teams.deleteUser("exact");
-        eventually(() -> assertThat(ids("c-stock")).containsExactly("rest"));
+        eventually(() -> assertThat(instanceIds("c-stock")).containsExactly("rest"));
     }
 
     @Test
-    void an_instance_is_not_published_while_an_acl_hides_the_list_of_its_service() throws Exception {
-        teams.user("hidden", "write service hidden");
-        ZooKeeper zk = plain("hidden:hidden");
+    void instance_is_not_published_while_an_acl_hides_the_list_of_its_service() throws Exception {
+        teams.addUser("hidden", "write service hidden");
+        ZooKeeper zk = connectZooKeeper("hidden:hidden");
         create(zk, "/services/hidden", CreateMode.PERSISTENT);
         zk.create("/services/hidden/1", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        eventually(() -> assertThat(ids("hidden")).containsExactly("1"));
+        eventually(() -> assertThat(instanceIds("hidden")).containsExactly("1"));
 
         zk.setACL("/services/hidden", Ids.CREATOR_ALL_ACL, -1);
 
-        eventually(() -> assertThat(ids("hidden")).isEmpty());
+        eventually(() -> assertThat(instanceIds("hidden")).isEmpty());
     }
 
     @Test
     void wrong_credentials_do_not_fall_back_to_the_anonymous_role() throws Exception {
-        String revoked = teams.token("ended", "a");
-        teams.call("DELETE", "/auth/v1/tokens/ended", "");
+        String revoked = teams.createToken("ended", "a");
+        teams.sendAsRoot("DELETE", "/auth/v1/tokens/ended", "");
         for (String credentials : List.of("a:wrong", "any:" + revoked, revoked)) {
-            assertDenied(() -> plain(credentials).exists("/open/missing", false));
+            assertDenied(() -> connectZooKeeper(credentials).exists("/open/missing", false));
         }
-        assertThat(plain("legacy:secret").exists("/open/missing", false)).isNull();
+        assertThat(connectZooKeeper("legacy:secret").exists("/open/missing", false))
+                .isNull();
     }
 
     @Test
-    void a_token_without_a_name_is_accepted_and_does_not_become_a_name() throws Exception {
-        assertThat(plain(teams.token("bare", "a")).whoAmI())
-                .extracting(one -> one.getAuthScheme() + ":" + one.getUser())
+    void bare_token_authenticates_and_is_not_exposed_as_a_user_name() throws Exception {
+        assertThat(connectZooKeeper(teams.createToken("bare", "a")).whoAmI())
+                .extracting(identity -> identity.getAuthScheme() + ":" + identity.getUser())
                 .containsExactlyInAnyOrder("ip:127.0.0.1", "digest:", "user:a");
     }
 
     @Test
-    void the_etcd_api_cannot_forge_an_owner() {
-        String[] broad = Teams.bearer(teams.token("forger", "broad"));
+    void etcd_api_cannot_forge_an_owner() {
+        String[] broad = AuthFixture.bearer(teams.createToken("forger", "broad"));
         String key = TreePaths.NODES + "/services/forged/1";
         Znode.Builder node = Znode.newBuilder().setData(ByteString.copyFrom(INSTANCE));
         assertThat(put(key, node.build().toByteString(), broad)).isEqualTo(403);
@@ -369,50 +372,50 @@ class ZooKeeperTeamsTest {
     }
 
     @Test
-    void a_session_ends_with_its_user_its_token_or_the_permission_on_its_nodes() throws Exception {
-        teams.user("deleted", "write znode /held")
-                .user("revoked", "write znode /held")
-                .user("demoted", "write znode /held");
-        teams.call("POST", "/znodes/v1/held", "");
+    void session_ends_with_its_user_its_token_or_the_permission_on_its_nodes() throws Exception {
+        teams.addUser("deleted", "write znode /held")
+                .addUser("revoked", "write znode /held")
+                .addUser("demoted", "write znode /held");
+        teams.sendAsRoot("POST", "/znodes/v1/held", "");
         List<ZooKeeper> clients = List.of(
-                plain("deleted:deleted"),
-                plain("x:" + teams.token("revoked", "revoked")),
-                plain("demoted:demoted"),
-                plain("revoked:revoked"));
+                connectZooKeeper("deleted:deleted"),
+                connectZooKeeper("x:" + teams.createToken("revoked", "revoked")),
+                connectZooKeeper("demoted:demoted"),
+                connectZooKeeper("revoked:revoked"));
         for (int i = 0; i < clients.size(); i++) {
             create(clients.get(i), "/held/" + i, CreateMode.EPHEMERAL);
         }
 
         teams.deleteUser("deleted");
-        teams.call("DELETE", "/auth/v1/tokens/revoked", "");
-        teams.call("POST", "/v3/auth/user/revoke", "{\"name\":\"demoted\",\"role\":\"demoted\"}");
+        teams.sendAsRoot("DELETE", "/auth/v1/tokens/revoked", "");
+        teams.sendAsRoot("POST", "/v3/auth/user/revoke", "{\"name\":\"demoted\",\"role\":\"demoted\"}");
 
         eventually(() -> assertThat(clients.get(3).getChildren("/held", false)).containsExactly("3"));
-        assertThat(resume(clients.get(0).getSessionId(), clients.get(0).getSessionPasswd()))
+        assertThat(resumeSession(clients.get(0).getSessionId(), clients.get(0).getSessionPasswd()))
                 .isFalse();
     }
 
     @Test
-    void a_disconnected_session_can_be_resumed_only_while_its_user_exists() throws Exception {
-        teams.user("away", "write znode /away");
-        ZooKeeper zk = plain("away:away");
+    void disconnected_session_can_be_resumed_only_while_its_user_exists() throws Exception {
+        teams.addUser("away", "write znode /away");
+        ZooKeeper zk = connectZooKeeper("away:away");
         create(zk, "/away", CreateMode.EPHEMERAL);
         zk.getTestable().injectSessionExpiration(); // Stops the client without closing its session on the server.
-        assertThat(resume(zk.getSessionId(), zk.getSessionPasswd())).isTrue();
+        assertThat(resumeSession(zk.getSessionId(), zk.getSessionPasswd())).isTrue();
 
         teams.deleteUser("away");
-        teams.call("POST", "/v3/auth/user/add", "{\"name\":\"away\",\"password\":\"away\"}");
-        teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"away\",\"role\":\"away\"}");
+        teams.sendAsRoot("POST", "/v3/auth/user/add", "{\"name\":\"away\",\"password\":\"away\"}");
+        teams.sendAsRoot("POST", "/v3/auth/user/grant", "{\"user\":\"away\",\"role\":\"away\"}");
 
-        assertThat(resume(zk.getSessionId(), zk.getSessionPasswd())).isFalse();
-        assertThat(http.send("GET", "/znodes/v1/away", "", teams.root()).status())
+        assertThat(resumeSession(zk.getSessionId(), zk.getSessionPasswd())).isFalse();
+        assertThat(http.send("GET", "/znodes/v1/away", "", teams.rootHeader()).status())
                 .isEqualTo(404);
     }
 
     @Test
-    void an_authenticated_client_keeps_its_session_through_a_restart() throws Exception {
-        teams.user("stays", "write znode /stays");
-        ZooKeeper zk = plain("stays:stays");
+    void authenticated_client_keeps_its_session_through_a_restart() throws Exception {
+        teams.addUser("stays", "write znode /stays");
+        ZooKeeper zk = connectZooKeeper("stays:stays");
         create(zk, "/stays", CreateMode.EPHEMERAL);
         zk.exists("/stays", true);
 
@@ -426,40 +429,40 @@ class ZooKeeperTeamsTest {
 
     @Test
     void watches_count_toward_the_limit_and_end_with_the_permission() throws Exception {
-        teams.user("watcher", "read znode /watched");
-        assertThat(put("@sys/limits/user/watcher", ByteString.copyFromUtf8("watches=1"), teams.root()))
+        teams.addUser("watcher", "read znode /watched");
+        assertThat(put("@sys/limits/user/watcher", ByteString.copyFromUtf8("watches=1"), teams.rootHeader()))
                 .isEqualTo(200);
-        ZooKeeper zk = plain("watcher:watcher");
+        ZooKeeper zk = connectZooKeeper("watcher:watcher");
         zk.exists("/watched", true);
         assertThatThrownBy(() -> zk.exists("/watched/more", true))
                 .isInstanceOf(KeeperException.QuotaExceededException.class);
-        teams.call("POST", "/znodes/v1/watched", "");
+        teams.sendAsRoot("POST", "/znodes/v1/watched", "");
         assertThat(events.take()).isEqualTo("NodeCreated /watched");
         zk.addWatch("/watched", AddWatchMode.PERSISTENT_RECURSIVE);
 
-        teams.call("POST", "/v3/auth/user/revoke", "{\"name\":\"watcher\",\"role\":\"watcher\"}");
-        teams.call("POST", "/znodes/v1/watched/hidden", "");
-        teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"watcher\",\"role\":\"watcher\"}");
-        teams.call("POST", "/znodes/v1/watched/shown", "");
+        teams.sendAsRoot("POST", "/v3/auth/user/revoke", "{\"name\":\"watcher\",\"role\":\"watcher\"}");
+        teams.sendAsRoot("POST", "/znodes/v1/watched/hidden", "");
+        teams.sendAsRoot("POST", "/v3/auth/user/grant", "{\"user\":\"watcher\",\"role\":\"watcher\"}");
+        teams.sendAsRoot("POST", "/znodes/v1/watched/shown", "");
 
         assertThat(events.take()).isEqualTo("NodeCreated /watched/shown");
     }
 
     @Test
     void anonymous_callers_have_their_role_but_no_user_in_acls() throws Exception {
-        ZooKeeper nobody = plain("");
-        ZooKeeper withDigest = plain("legacy:secret");
-        create(nobody, "/open", CreateMode.PERSISTENT);
+        ZooKeeper anonymous = connectZooKeeper("");
+        ZooKeeper withDigest = connectZooKeeper("legacy:secret");
+        create(anonymous, "/open", CreateMode.PERSISTENT);
         withDigest.create("/open/mine", null, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
 
         assertThat(withDigest.getACL("/open/mine", null))
                 .extracting(ACL::getId)
                 .extracting("scheme")
                 .containsExactly("digest");
-        assertDenied(() -> nobody.getData("/open/mine", false, null));
-        assertThatThrownBy(() -> nobody.create("/open/x", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT))
+        assertDenied(() -> anonymous.getData("/open/mine", false, null));
+        assertThatThrownBy(() -> anonymous.create("/open/x", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT))
                 .isInstanceOf(KeeperException.InvalidACLException.class);
-        assertDenied(() -> nobody.getChildren("/apps", false));
-        assertDenied(() -> plain("a:a").getChildren("/open", false));
+        assertDenied(() -> anonymous.getChildren("/apps", false));
+        assertDenied(() -> connectZooKeeper("a:a").getChildren("/open", false));
     }
 }

@@ -42,10 +42,10 @@ class ZooKeeperTlsTest {
                 "--listen-client-urls=https://127.0.0.1:" + FreePort.next(),
                 "--listen-peer-urls=http://127.0.0.1:" + FreePort.next(),
                 "--zookeeper-port=" + port,
-                "--cert-file=" + certificates.crt("member"),
-                "--key-file=" + certificates.key("member"),
+                "--cert-file=" + certificates.certificateFile("member"),
+                "--key-file=" + certificates.keyFile("member"),
                 "--client-cert-auth",
-                "--trusted-ca-file=" + certificates.crt("authority")));
+                "--trusted-ca-file=" + certificates.certificateFile("authority")));
         server.led().join();
     }
 
@@ -55,30 +55,31 @@ class ZooKeeperTlsTest {
     }
 
     @Test
-    void a_client_with_a_certificate_is_served_and_known_by_its_subject() throws Exception {
+    void client_with_a_certificate_is_served_and_known_by_its_subject() throws Exception {
         certificates.sign("alice");
-        Path own = Files.writeString(
+        Path keyStore = Files.writeString(
                 directory.resolve("alice.pem"),
-                Files.readString(certificates.key("alice")) + "\n" + Files.readString(certificates.crt("alice")));
-        ZKClientConfig config = encrypted();
-        config.setProperty("zookeeper.ssl.keyStore.location", own.toString());
+                Files.readString(certificates.keyFile("alice")) + "\n"
+                        + Files.readString(certificates.certificateFile("alice")));
+        ZKClientConfig config = tlsConfig();
+        config.setProperty("zookeeper.ssl.keyStore.location", keyStore.toString());
 
         assertThat(writeAndRead(config)).hasSize(500_000);
     }
 
     @Test
-    void one_without_a_certificate_or_without_tls_gets_no_session() {
-        assertThatThrownBy(() -> writeAndRead(encrypted())).isInstanceOf(ConnectionLossException.class);
+    void client_without_tls_or_a_certificate_is_rejected() {
+        assertThatThrownBy(() -> writeAndRead(tlsConfig())).isInstanceOf(ConnectionLossException.class);
         assertThatThrownBy(() -> writeAndRead(new ZKClientConfig())).isInstanceOf(ConnectionLossException.class);
     }
 
-    private ZKClientConfig encrypted() {
+    private ZKClientConfig tlsConfig() {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
         config.setProperty(
                 "zookeeper.ssl.trustStore.location",
-                certificates.crt("authority").toString());
+                certificates.certificateFile("authority").toString());
         config.setProperty("zookeeper.ssl.trustStore.type", "PEM");
         return config;
     }

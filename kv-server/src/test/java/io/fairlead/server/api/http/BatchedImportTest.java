@@ -20,7 +20,7 @@ class BatchedImportTest {
     }
 
     @Test
-    void a_failure_of_a_later_batch_says_what_was_written() {
+    void failure_of_a_later_batch_reports_which_entries_were_written() {
         BatchedImport<String> batches =
                 new BatchedImport<>(List.of("a", "b", "c", "d", "e"), name -> name, name -> 1, 2);
 

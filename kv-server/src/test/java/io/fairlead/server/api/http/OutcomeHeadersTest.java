@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 /** Tests the error response headers that tell a client whether a request is safe to retry. */
 class OutcomeHeadersTest {
 
-    private static void assertOutcome(Answer answer, int status, String outcome) {
-        assertThat(answer.status()).as(answer.body()).isEqualTo(status);
-        assertThat(answer.headers().firstValue("fairlead-outcome")).contains(outcome);
-        assertThat(answer.headers().firstValue("retry-after").isPresent()).isEqualTo(outcome.equals("not-applied"));
+    private static void assertOutcome(HttpResult response, int status, String outcome) {
+        assertThat(response.status()).as(response.body()).isEqualTo(status);
+        assertThat(response.headers().firstValue("fairlead-outcome")).contains(outcome);
+        assertThat(response.headers().firstValue("retry-after").isPresent()).isEqualTo(outcome.equals("not-applied"));
     }
 
     @Test
@@ -35,10 +35,10 @@ class OutcomeHeadersTest {
             TestMember.routesOf(kv.members().get(0).server())
                     .add("GET", "/config/refuse", request -> CompletableFuture.failedFuture(replica.incomplete()));
 
-            Answer refused = new HttpTester(kv.endpoints().get(0).getPort()).send("GET", "/config/refuse");
+            HttpResult rejected = new HttpTester(kv.endpoints().get(0).getPort()).send("GET", "/config/refuse");
 
-            assertOutcome(refused, 503, "not-applied");
-            assertThat(refused.json().path("error").asText()).startsWith("this member has not caught up");
+            assertOutcome(rejected, 503, "not-applied");
+            assertThat(rejected.json().path("error").asText()).startsWith("this member has not caught up");
         }
     }
 
@@ -50,7 +50,7 @@ class OutcomeHeadersTest {
                     .add(
                             "PUT",
                             "/config/create-then-fail",
-                            request -> StoreOps.transact(replica, request.caller(), create())
+                            request -> StoreOps.transact(replica, request.caller(), createKeyTxn())
                                     .thenCompose(done -> CompletableFuture.failedFuture(
                                             ReplicaException.readTimedOut("the registry"))));
             HttpTester http = new HttpTester(kv.endpoints().get(0).getPort());
@@ -61,7 +61,7 @@ class OutcomeHeadersTest {
     }
 
     @Test
-    void cut_off_leader_reports_an_appended_write_as_unknown_and_later_requests_as_not_applied() {
+    void partitioned_leader_reports_an_appended_write_as_unknown_and_later_requests_as_not_applied() {
         try (EmbeddedKv kv = EmbeddedKv.builder()
                 .members(3)
                 .options("--election-timeout=1000", "--heartbeat-interval=100")
@@ -73,7 +73,7 @@ class OutcomeHeadersTest {
                             .add(
                                     method,
                                     "/config/create",
-                                    request -> StoreOps.transact(replica, request.caller(), create())
+                                    request -> StoreOps.transact(replica, request.caller(), createKeyTxn())
                                             .thenApply(done -> WebResponse.empty(200)));
                 }
             }
@@ -91,7 +91,7 @@ class OutcomeHeadersTest {
                     .map(line -> CompletableFuture.supplyAsync(
                             () -> http.send(line[0], line[1]), task -> new Thread(task).start()))
                     .toList();
-            others.forEach(answer -> assertOutcome(answer.join(), 503, "not-applied"));
+            others.forEach(response -> assertOutcome(response.join(), 503, "not-applied"));
             assertOutcome(consul.join(), 500, "not-applied");
         }
     }
@@ -99,14 +99,14 @@ class OutcomeHeadersTest {
     /** Returns a client of the partitioned leader. Retries if the leader steps down before it appends the write. */
     private static HttpTester partitionLeaderAndAssertUnknownWrite(EmbeddedKv kv) {
         for (int attempt = 1; ; attempt++) {
-            EmbeddedMember leader = AdapterSupport.leader(kv);
+            EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
             HttpTester http = AdapterSupport.http(leader);
             eventually(() ->
                     assertThat(http.send("PUT", "/v1/kv/warm", "up").status()).isEqualTo(200));
 
             kv.partition(leader);
             var read = CompletableFuture.supplyAsync(() -> http.send("GET", "/config/create"));
-            Answer write = http.send("PUT", "/config/create");
+            HttpResult write = http.send("PUT", "/config/create");
             assertOutcome(read.join(), 503, "not-applied");
             if (write.status() != 503 || attempt == 5) {
                 assertOutcome(write, 500, "unknown");
@@ -116,7 +116,7 @@ class OutcomeHeadersTest {
         }
     }
 
-    private static TxnRequest.Builder create() {
+    private static TxnRequest.Builder createKeyTxn() {
         return TxnRequest.newBuilder()
                 .addCompare(StoreOps.unchanged("key", 0))
                 .addSuccess(StoreOps.put("key", ByteString.EMPTY, 0));

@@ -24,7 +24,7 @@ class UrlEncodingTest {
     }
 
     @Test
-    void a_pair_of_gbk_bytes_may_be_half_escaped() {
+    void pair_of_gbk_bytes_may_be_half_escaped() {
         assertThat(UrlEncoding.parse("a=%E9F".getBytes(UTF_8), Charset.forName("GBK"), "form", true))
                 .containsExactly(entry("a", "镕"));
     }

@@ -13,26 +13,26 @@ class WebRoutesTest {
             .add("GET", "/apps/{app}", request -> WebResponse.empty(202).toFuture())
             .add("PUT", "/apps/{app}/{id}", request -> WebResponse.empty(203).toFuture());
 
-    private String found(String method, String path) {
+    private String describeMatch(String method, String path) {
         return routes.find(method, path)
                 .map(found -> found.route().template() + " " + found.parameters())
                 .orElse("none");
     }
 
     @Test
-    void a_path_is_found_with_and_without_a_slash_at_its_end() {
-        assertThat(found("GET", "/apps")).isEqualTo("/apps {}");
-        assertThat(found("GET", "/apps/")).isEqualTo("/apps {}");
-        assertThat(found("GET", "/apps/x/")).isEqualTo("/apps/{app} {app=x}");
+    void route_matches_with_and_without_a_trailing_slash() {
+        assertThat(describeMatch("GET", "/apps")).isEqualTo("/apps {}");
+        assertThat(describeMatch("GET", "/apps/")).isEqualTo("/apps {}");
+        assertThat(describeMatch("GET", "/apps/x/")).isEqualTo("/apps/{app} {app=x}");
     }
 
     @Test
-    void a_route_that_stands_first_is_not_taken_for_a_name() {
-        assertThat(found("GET", "/apps/delta")).isEqualTo("/apps/delta {}");
+    void earlier_literal_route_takes_precedence_over_a_path_parameter() {
+        assertThat(describeMatch("GET", "/apps/delta")).isEqualTo("/apps/delta {}");
     }
 
     @Test
-    void names_are_decoded_once_and_may_hold_anything() {
+    void path_parameters_are_decoded_exactly_once() {
         assertThat(routes.find("PUT", "/apps/a%2Fb/10.1.0.7:orders%3A80%2580+%3Cscript%3E")
                         .orElseThrow()
                         .parameters())
@@ -41,9 +41,9 @@ class WebRoutesTest {
     }
 
     @Test
-    void head_is_answered_as_get_and_other_methods_are_named() {
-        assertThat(found("HEAD", "/apps")).isEqualTo("/apps {}");
-        assertThat(found("POST", "/apps")).isEqualTo("none");
+    void head_matches_get_routes_and_allowed_methods_are_listed() {
+        assertThat(describeMatch("HEAD", "/apps")).isEqualTo("/apps {}");
+        assertThat(describeMatch("POST", "/apps")).isEqualTo("none");
         assertThat(routes.methods("/apps/x/y")).containsExactly("PUT");
         assertThat(routes.methods("/elsewhere")).isEmpty();
     }

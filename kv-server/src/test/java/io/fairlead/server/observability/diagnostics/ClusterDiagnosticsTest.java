@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the cluster problems that are diagnosed from the members' status reports. */
 class ClusterDiagnosticsTest {
-    private static final String NOTHING = "{}";
+    private static final String EMPTY_JSON = "{}";
 
-    private static MemberStatus up(String name, long leader) {
+    private static MemberStatus reachableMember(String name, long leader) {
         StatusResponse status = StatusResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setMemberId(1))
                 .setLeader(leader)
@@ -24,12 +24,12 @@ class ClusterDiagnosticsTest {
         return new MemberStatus(name, "http://" + name + ":2379", false, status, "", 1);
     }
 
-    private static MemberStatus down(String name) {
+    private static MemberStatus unreachableMember(String name) {
         return new MemberStatus(
                 name, "http://" + name + ":2379", false, StatusResponse.getDefaultInstance(), "refused", 0);
     }
 
-    private static List<String> said(List<MemberStatus> members, String state, String hour, String calls)
+    private static List<String> diagnose(List<MemberStatus> members, String state, String hour, String calls)
             throws JsonProcessingException {
         return ClusterDiagnostics.diagnose(members, json(state), json(hour), json(calls)).stream()
                 .map(ClusterDiagnostics.Finding::problem)
@@ -41,17 +41,25 @@ class ClusterDiagnosticsTest {
     }
 
     @Test
-    void nothing_is_said_of_a_cluster_that_does_well() throws Exception {
+    void healthy_cluster_has_no_findings() throws Exception {
         String hour = "{\"members\":[{\"name\":\"a\",\"syncMillis\":[0.4,0,0.6]}]}";
         String state = "{\"members\":[{\"name\":\"a\",\"clockMillis\":5000},{\"name\":\"b\",\"clockMillis\":5900}]}";
 
-        assertThat(said(List.of(up("a", 1), up("b", 1), up("c", 1)), state, hour, NOTHING))
+        assertThat(diagnose(
+                        List.of(reachableMember("a", 1), reachableMember("b", 1), reachableMember("c", 1)),
+                        state,
+                        hour,
+                        EMPTY_JSON))
                 .isEmpty();
     }
 
     @Test
-    void too_few_members_are_why_there_is_no_leader() throws Exception {
-        assertThat(said(List.of(up("a", 0), down("b"), down("c")), NOTHING, NOTHING, NOTHING))
+    void missing_leader_is_attributed_to_quorum_loss() throws Exception {
+        assertThat(diagnose(
+                        List.of(reachableMember("a", 0), unreachableMember("b"), unreachableMember("c")),
+                        EMPTY_JSON,
+                        EMPTY_JSON,
+                        EMPTY_JSON))
                 .containsExactly(
                         "b is unreachable at http://b:2379: refused",
                         "c is unreachable at http://c:2379: refused",
@@ -59,29 +67,37 @@ class ClusterDiagnosticsTest {
     }
 
     @Test
-    void of_a_cluster_that_nobody_describes_only_the_silence_is_told() throws Exception {
-        MemberStatus nobody = new MemberStatus(
+    void only_unreachability_is_reported_when_no_member_responds() throws Exception {
+        MemberStatus unknownMember = new MemberStatus(
                 "10.0.0.1:2379", "10.0.0.1:2379", false, StatusResponse.getDefaultInstance(), "refused", 0);
 
-        assertThat(said(List.of(nobody), NOTHING, NOTHING, NOTHING))
+        assertThat(diagnose(List.of(unknownMember), EMPTY_JSON, EMPTY_JSON, EMPTY_JSON))
                 .containsExactly("10.0.0.1:2379 is unreachable: refused");
     }
 
     @Test
-    void one_that_is_cut_off_is_told_from_an_election_that_does_not_end() throws Exception {
-        assertThat(said(List.of(up("a", 1), up("b", 1), up("c", 0)), NOTHING, NOTHING, NOTHING))
+    void partitioned_member_is_distinguished_from_a_failing_election() throws Exception {
+        assertThat(diagnose(
+                        List.of(reachableMember("a", 1), reachableMember("b", 1), reachableMember("c", 0)),
+                        EMPTY_JSON,
+                        EMPTY_JSON,
+                        EMPTY_JSON))
                 .containsExactly("c has no leader, but other members do");
-        assertThat(said(List.of(up("a", 0), up("b", 0), up("c", 0)), NOTHING, NOTHING, NOTHING))
+        assertThat(diagnose(
+                        List.of(reachableMember("a", 0), reachableMember("b", 0), reachableMember("c", 0)),
+                        EMPTY_JSON,
+                        EMPTY_JSON,
+                        EMPTY_JSON))
                 .containsExactly("There is no leader, although 3 of 3 voting members are reachable");
     }
 
     @Test
-    void slow_disks_wrong_clocks_and_full_disks_are_named() throws Exception {
+    void slow_disks_clock_skew_and_low_disk_space_are_reported() throws Exception {
         String hour = "{\"members\":[{\"name\":\"a\",\"syncMillis\":[30,0,50]},{\"name\":\"b\",\"syncMillis\":[1]}]}";
         String state = "{\"members\":[{\"name\":\"a\",\"clockMillis\":5000,\"freeBytes\":100000000},"
                 + "{\"name\":\"b\",\"clockMillis\":9000}]}";
 
-        assertThat(said(List.of(up("a", 1), up("b", 1)), state, hour, NOTHING))
+        assertThat(diagnose(List.of(reachableMember("a", 1), reachableMember("b", 1)), state, hour, EMPTY_JSON))
                 .containsExactly(
                         "The clocks of members differ by 4000 ms: a +0, b +4000",
                         "The disk of a has 100 MB free",

@@ -218,7 +218,7 @@ class MetricsReferenceTest {
         HttpTester http = new HttpTester(MEMBERS.get(0).port());
         List.of("/readyz", "/v2/keys/", "/v2/keys/missing").forEach(path -> http.send("GET", path));
         http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");
-        String expected = page(rows(scrape(MEMBERS.get(0))));
+        String expected = renderPage(renderRows(scrape(MEMBERS.get(0))));
         Files.writeString(EXPECTED, expected);
 
         assertThat(PAGE)
@@ -227,7 +227,7 @@ class MetricsReferenceTest {
     }
 
     /** Returns the table row of each metric, sorted by name. */
-    private static Map<String, String> rows(String scraped) {
+    private static Map<String, String> renderRows(String scraped) {
         Map<String, String> rows = new TreeMap<>();
         Matcher metric = DESCRIPTION.matcher(scraped);
         while (metric.find()) {
@@ -251,7 +251,7 @@ class MetricsReferenceTest {
         return names.stream().map(name -> "`" + name + "`").collect(Collectors.joining(", "));
     }
 
-    private static String page(Map<String, String> rows) {
+    private static String renderPage(Map<String, String> rows) {
         StringBuilder page = new StringBuilder(INTRODUCTION);
         for (Section section : Section.values()) {
             page.append("\n## ").append(section.title).append("\n\n");

@@ -19,7 +19,7 @@ class OutageMetricsTest {
 
     private static final String NEXT_TOKEN = "fairlead_api_token_next_expiry_timestamp_seconds";
 
-    private static double expiry(TestMember member, String name, String usage) {
+    private static double certificateExpiryMetric(TestMember member, String name, String usage) {
         return member.metric(
                 "fairlead_certificate_expiry_timestamp_seconds{port=\"client\",subject=\"CN=%s\",usage=\"%s\"}"
                         .formatted(name, usage));
@@ -31,16 +31,16 @@ class OutageMetricsTest {
         certificates.sign("server");
         try (TestMember member = new TestMember(
                 "--listen-metrics-urls=https://127.0.0.1:" + FreePort.next(),
-                "--cert-file=" + certificates.crt("server"),
-                "--key-file=" + certificates.key("server"),
-                "--trusted-ca-file=" + certificates.crt("authority"))) {
-            assertThat(expiry(member, "authority", "ca"))
+                "--cert-file=" + certificates.certificateFile("server"),
+                "--key-file=" + certificates.keyFile("server"),
+                "--trusted-ca-file=" + certificates.certificateFile("authority"))) {
+            assertThat(certificateExpiryMetric(member, "authority", "ca"))
                     .isGreaterThan((double) Instant.now().getEpochSecond());
 
             Instant end = Instant.now().plus(Duration.ofHours(3));
             certificates.sign("server", builder -> builder.notAfter(end));
 
-            assertThat(expiry(member, "server", "server")).isEqualTo((double) end.getEpochSecond());
+            assertThat(certificateExpiryMetric(member, "server", "server")).isEqualTo((double) end.getEpochSecond());
         }
     }
 

@@ -28,11 +28,11 @@ class TracesTest {
      * A fake OpenTelemetry collector that keeps the raw export requests, so that tests can search them for span names.
      */
     private static final class Collector implements AutoCloseable {
-        private final Queue<String> told = new ConcurrentLinkedQueue<>();
+        private final Queue<String> exports = new ConcurrentLinkedQueue<>();
         private final io.grpc.Server server;
 
         Collector() throws IOException {
-            MethodDescriptor.Marshaller<byte[]> asItIs = new MethodDescriptor.Marshaller<>() {
+            MethodDescriptor.Marshaller<byte[]> rawBytes = new MethodDescriptor.Marshaller<>() {
                 @Override
                 public InputStream stream(byte[] value) {
                     return new ByteArrayInputStream(value);
@@ -47,16 +47,16 @@ class TracesTest {
                     }
                 }
             };
-            MethodDescriptor<byte[], byte[]> export = MethodDescriptor.newBuilder(asItIs, asItIs)
+            MethodDescriptor<byte[], byte[]> export = MethodDescriptor.newBuilder(rawBytes, rawBytes)
                     .setType(MethodDescriptor.MethodType.UNARY)
                     .setFullMethodName("opentelemetry.proto.collector.trace.v1.TraceService/Export")
                     .build();
             server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                     .addService(ServerServiceDefinition.builder("opentelemetry.proto.collector.trace.v1.TraceService")
-                            .addMethod(export, ServerCalls.asyncUnaryCall((request, answer) -> {
-                                told.add(new String(request, StandardCharsets.ISO_8859_1));
-                                answer.onNext(new byte[0]);
-                                answer.onCompleted();
+                            .addMethod(export, ServerCalls.asyncUnaryCall((request, response) -> {
+                                exports.add(new String(request, StandardCharsets.ISO_8859_1));
+                                response.onNext(new byte[0]);
+                                response.onCompleted();
                             }))
                             .build())
                     .build()
@@ -67,8 +67,8 @@ class TracesTest {
             return "localhost:" + server.getPort();
         }
 
-        String everything() {
-            return String.join("", told);
+        String receivedText() {
+            return String.join("", exports);
         }
 
         @Override
@@ -86,7 +86,7 @@ class TracesTest {
     }
 
     @Test
-    void a_call_is_part_of_the_trace_of_its_client() throws Exception {
+    void request_span_joins_the_clients_trace() throws Exception {
         try (Collector collector = new Collector();
                 TestMember member = new TestMember(
                         "--enable-distributed-tracing",
@@ -99,14 +99,14 @@ class TracesTest {
             http.send("GET", "/registry/v1/services", "", "traceparent", parent);
 
             await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(collector.everything())
+                    .untilAsserted(() -> assertThat(collector.receivedText())
                             .contains("etcdserverpb.KV/Put", "GET /registry/v1/services", "fairlead", bytesOf(TRACE)));
-            assertThat(collector.everything()).doesNotContain("{service}");
+            assertThat(collector.receivedText()).doesNotContain("{service}");
         }
     }
 
     @Test
-    void all_calls_can_be_told() throws Exception {
+    void full_sampling_rate_traces_requests_without_a_parent() throws Exception {
         try (Collector collector = new Collector();
                 TestMember member = new TestMember(
                         "--enable-distributed-tracing",
@@ -115,7 +115,7 @@ class TracesTest {
             member.put("a", 0);
 
             await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(collector.everything()).contains("etcdserverpb.KV/Put"));
+                    .untilAsserted(() -> assertThat(collector.receivedText()).contains("etcdserverpb.KV/Put"));
         }
     }
 }

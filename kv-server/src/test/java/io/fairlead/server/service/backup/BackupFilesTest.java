@@ -52,7 +52,7 @@ class BackupFilesTest {
     }
 
     @Test
-    void has_the_newest_of_each_member() throws IOException {
+    void only_the_newest_backups_of_each_member_are_kept() throws IOException {
         BackupFiles files = new BackupFiles(backups, "n1", 2);
         Path other = save(new BackupFiles(backups, "n1-old", 2), NOON);
         Files.writeString(backups.resolve("n1-20261224T110000Z.db.part"), "left by one that died");
@@ -71,24 +71,24 @@ class BackupFilesTest {
     }
 
     @Test
-    void keeps_what_was_just_made_though_the_clock_went_back() throws IOException {
+    void new_backup_is_kept_even_if_the_clock_went_back() throws IOException {
         BackupFiles files = new BackupFiles(backups, "n1", 1);
         save(files, NOON);
 
-        Path made = save(files, NOON.minusSeconds(60));
+        Path saved = save(files, NOON.minusSeconds(60));
 
-        assertThat(names()).containsExactly(made.getFileName().toString());
+        assertThat(names()).containsExactly(saved.getFileName().toString());
     }
 
     @Test
-    void has_nothing_of_one_that_failed() throws IOException {
+    void failed_backup_leaves_no_file() throws IOException {
         BackupFiles files = new BackupFiles(backups, "n1", 1);
-        Path made = save(files, NOON);
+        Path saved = save(files, NOON);
         KvBackup closed = store.store().backup(List.of(), 4096);
         closed.measureAll();
         closed.close();
 
         assertThatThrownBy(() -> files.save(closed, NOON.plusSeconds(60))).isInstanceOf(IOException.class);
-        assertThat(names()).containsExactly(made.getFileName().toString());
+        assertThat(names()).containsExactly(saved.getFileName().toString());
     }
 }

@@ -26,7 +26,7 @@ class BackupsTest {
     }
 
     @Test
-    void one_that_fails_is_tried_again_and_clients_notice_nothing() throws Exception {
+    void failed_backup_is_retried_without_affecting_clients() throws Exception {
         Path backups = Files.writeString(directory.resolve("backups"), "in the way");
         try (TestMember member =
                 new TestMember("--backup-dir=" + backups, "--backup-interval=10s", "--backup-keep=3")) {

@@ -23,7 +23,7 @@ class ConfigChangeTest {
     }
 
     /** Puts a key and publishes a document in one transaction. */
-    private static TxnResponse release(TestMember member, String key, ConfigChange change)
+    private static TxnResponse putAndPublish(TestMember member, String key, ConfigChange change)
             throws InvalidProtocolBufferException {
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder()
@@ -34,16 +34,16 @@ class ConfigChangeTest {
     }
 
     @Test
-    void all_of_a_transaction_happens_at_one_revision_or_nothing_does() throws IOException {
+    void publication_is_atomic_with_the_rest_of_its_transaction() throws IOException {
         try (TestMember member = new TestMember()) {
-            TxnResponse first = release(member, "first", publication("a: 1\n"));
+            TxnResponse first = putAndPublish(member, "first", publication("a: 1\n"));
             assertThat(first.getSucceeded()).isTrue();
             assertThat(member.getPrefix("first").getKvs(0).getModRevision())
                     .isEqualTo(member.getPrefix("@sys/config/public/doc/")
                             .getKvs(0)
                             .getModRevision());
 
-            TxnResponse second = release(member, "second", publication("a: 2\n"));
+            TxnResponse second = putAndPublish(member, "second", publication("a: 2\n"));
             assertThat(second.getSucceeded()).isFalse();
             assertThat(member.getPrefix("second").getKvsCount()).isZero();
             assertThat(new HttpTester(member.port())

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConfigKeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"a/b", "a%2Fb", "50%", "<script>alert('x')</script>", "订单 \"x\"", "..", "%"})
-    void names_may_hold_anything(String name) {
+    void names_with_special_characters_round_trip(String name) {
         DocumentId id = new DocumentId(name, name, name);
         ByteString key = ConfigKeys.documentKey(id);
         assertThat(ConfigKeys.parseDocumentId(key)).contains(id);
@@ -21,7 +21,7 @@ class ConfigKeysTest {
     /** An etcd client can write arbitrary keys under the config center's prefix. */
     @ParameterizedTest
     @ValueSource(strings = {"@sys/config//doc/g/a", "@sys/config/n/doc/g/", "@sys/config/n/doc/g"})
-    void keys_of_others_are_no_documents(String key) {
+    void malformed_keys_are_not_parsed_as_documents(String key) {
         assertThat(ConfigKeys.parseDocumentId(ByteString.copyFromUtf8(key))).isEmpty();
         assertThat(ConfigKeys.parseDocumentId(ByteString.copyFromUtf8(key + "x".repeat(300))))
                 .isEmpty();

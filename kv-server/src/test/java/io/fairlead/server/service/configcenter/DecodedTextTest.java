@@ -13,17 +13,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests charset detection, mostly for short files. */
 class DecodedTextTest {
-    private static final byte[] NO_MARK = {};
+    private static final byte[] NO_BOM = {};
 
-    private static byte[] saved(String text, String charset, byte... mark) {
+    private static byte[] encode(String text, String charset, byte... bom) {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
-        file.writeBytes(mark);
+        file.writeBytes(bom);
         file.writeBytes(text.getBytes(Charset.forName(charset)));
         return file.toByteArray();
     }
 
-    private static void assertRead(String text, String charset, byte... mark) {
-        DecodedText read = DecodedText.read(saved(text, charset, mark), "");
+    private static void assertDecoded(String text, String charset, byte... bom) {
+        DecodedText read = DecodedText.read(encode(text, charset, bom), "");
         assertThat(read.text()).as(charset).isEqualTo(text);
         assertThat(read.charset()).isEqualTo(Charset.forName(charset));
     }
@@ -37,13 +37,13 @@ class DecodedTextTest {
                 "Ã¤: looks like UTF-8 that was read wrong\n",
                 "x: \uD83D\uDE00\n"
             })
-    void unicode_is_read_whatever_its_width(String text) {
-        assertRead(text, "UTF-8", NO_MARK);
-        assertRead(text, "UTF-8", (byte) 0xEF, (byte) 0xBB, (byte) 0xBF);
-        assertRead(text, "UTF-16LE", (byte) 0xFF, (byte) 0xFE);
-        assertRead(text, "UTF-16BE", (byte) 0xFE, (byte) 0xFF);
-        assertRead(text, "UTF-16LE", NO_MARK);
-        assertRead(text, "UTF-16BE", NO_MARK);
+    void utf_8_and_utf_16_are_detected_with_and_without_a_bom(String text) {
+        assertDecoded(text, "UTF-8", NO_BOM);
+        assertDecoded(text, "UTF-8", (byte) 0xEF, (byte) 0xBB, (byte) 0xBF);
+        assertDecoded(text, "UTF-16LE", (byte) 0xFF, (byte) 0xFE);
+        assertDecoded(text, "UTF-16BE", (byte) 0xFE, (byte) 0xFF);
+        assertDecoded(text, "UTF-16LE", NO_BOM);
+        assertDecoded(text, "UTF-16BE", NO_BOM);
     }
 
     @ParameterizedTest
@@ -58,8 +58,8 @@ class DecodedTextTest {
                 "greeting=你好，世界\n",
                 "spring:\n  application:\n    name: 用户服务 # 注释：生产环境，请勿修改\n"
             })
-    void short_chinese_texts_are_not_taken_for_western_or_russian_ones(String text) {
-        assertRead(text, "GB18030", NO_MARK);
+    void short_chinese_text_is_detected_as_gb18030(String text) {
+        assertDecoded(text, "GB18030", NO_BOM);
     }
 
     @ParameterizedTest
@@ -73,8 +73,8 @@ class DecodedTextTest {
                 "a: Tür öffnen! ÄÖÜ äöüß\n",
                 "copyright=© 2024 Société Générale\n"
             })
-    void short_western_texts_are_not_taken_for_greek_or_russian_ones(String text) {
-        assertRead(text, "windows-1252", NO_MARK);
+    void short_western_text_is_detected_as_windows_1252(String text) {
+        assertDecoded(text, "windows-1252", NO_BOM);
     }
 
     @ParameterizedTest
@@ -84,13 +84,13 @@ class DecodedTextTest {
         "name: 訂單服務 繁體中文測試, Big5",
         "name: 주문 서비스 테스트, EUC-KR"
     })
-    void others_are_known_by_their_letters(String text, String charset) {
-        assertRead(text, charset, NO_MARK);
+    void cyrillic_japanese_big5_and_korean_charsets_are_detected(String text, String charset) {
+        assertDecoded(text, charset, NO_BOM);
     }
 
     @Test
-    void what_the_sender_says_counts_and_is_held_to() {
-        byte[] polish = saved("name: Zażółć gęślą jaźń\n", "ISO-8859-2");
+    void declared_charset_is_used_and_enforced() {
+        byte[] polish = encode("name: Zażółć gęślą jaźń\n", "ISO-8859-2");
         assertThat(DecodedText.read(polish, "iso-8859-2").text()).isEqualTo("name: Zażółć gęślą jaźń\n");
         assertThatThrownBy(() -> DecodedText.read(polish, "utf-8"))
                 .isInstanceOf(ConfigException.class)
@@ -100,7 +100,7 @@ class DecodedTextTest {
     }
 
     @Test
-    void what_is_no_text_is_refused_in_words() {
+    void binary_content_is_rejected_with_an_explanation() {
         byte[] png = {(byte) 0x89, 'P', 'N', 'G', '\r', '\n', 0x1A, '\n', 0, 0, 0, 13, 'I', 'H', 'D', 'R', 0, 0, 1, 0};
         assertThatThrownBy(() -> DecodedText.read(png, ""))
                 .isInstanceOf(ConfigException.class)
@@ -111,21 +111,21 @@ class DecodedTextTest {
     }
 
     @Test
-    void a_file_with_two_charsets_is_refused_with_the_position() {
-        byte[] file = saved("b: é\n", "windows-1252", "a: Größe\n".getBytes(StandardCharsets.UTF_8));
+    void file_with_two_charsets_is_refused_with_the_position() {
+        byte[] file = encode("b: é\n", "windows-1252", "a: Größe\n".getBytes(StandardCharsets.UTF_8));
         assertThatThrownBy(() -> DecodedText.read(file, "")).hasMessageContainingAll("line 2, column 4", "charset");
     }
 
     @Test
     void repeated_byte_order_marks_and_those_of_utf_32_are_removed() {
         for (String charset : new String[] {"UTF-8", "UTF-32LE", "UTF-32BE"}) {
-            assertThat(DecodedText.read(saved("\uFEFF\uFEFFa=1", charset), "").text())
+            assertThat(DecodedText.read(encode("\uFEFF\uFEFFa=1", charset), "").text())
                     .isEqualTo("a=1");
         }
     }
 
     @Test
-    void an_empty_file_is_an_empty_text() {
+    void empty_file_is_an_empty_text() {
         assertThat(DecodedText.read(new byte[0], "").text()).isEmpty();
         assertThat(DecodedText.read("old editors\u001A".getBytes(StandardCharsets.UTF_8), "")
                         .text())

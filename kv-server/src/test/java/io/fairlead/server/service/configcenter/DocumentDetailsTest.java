@@ -11,7 +11,7 @@ class DocumentDetailsTest {
             1, DocumentVersion.Action.PUBLISHED, new Author("", "", ""), ContentType.TEXT, "x", null);
 
     @Test
-    void a_document_without_details_is_stored_as_in_the_previous_release() {
+    void document_without_details_is_stored_as_in_the_previous_release() {
         ByteString stored = DocumentCodec.encode(new Document(version, null));
 
         assertThat(stored.toStringUtf8()).doesNotContain("details");
@@ -19,7 +19,7 @@ class DocumentDetailsTest {
     }
 
     @Test
-    void a_record_with_invalid_details_is_malformed() {
+    void record_with_invalid_details_is_malformed() {
         String stored = DocumentCodec.encode(
                         new Document(version.withDetails(new DocumentDetails(Map.of("tags", "a"))), null))
                 .toStringUtf8();

@@ -19,7 +19,7 @@ class GrayRuleTest {
     }
 
     @Test
-    void one_of_the_labels_is_enough() {
+    void rule_matches_a_client_with_any_of_its_labels() {
         GrayRule rule = new GrayRule(List.of("canary", "blue"), List.of(), 0);
         assertThat(rule.matches(client("a", "10.0.0.1", "blue", "zone-a"), ID)).isTrue();
         assertThat(rule.matches(client("a", "10.0.0.1", "zone-a"), ID)).isFalse();
@@ -38,34 +38,34 @@ class GrayRuleTest {
         "2001:db8::/32, 10.1.2.3,        false",
         "10.1.0.0/16,   somewhere,       false"
     })
-    void networks_have_their_addresses(String network, String address, boolean fits) {
+    void rule_matches_addresses_in_its_cidr_range(String network, String address, boolean matches) {
         assertThat(new GrayRule(List.of(), List.of(network), 0).matches(client("a", address), ID))
-                .isEqualTo(fits);
+                .isEqualTo(matches);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"300.1.1.1", "10.1.0.0/33", "10.1.0.0/x", "localhost", "1.2.3", ".a:b", ""})
-    void what_is_no_address_is_refused_and_never_looked_up(String address) {
+    void invalid_address_is_rejected_without_a_dns_lookup(String address) {
         assertThatThrownBy(() -> new GrayRule(List.of(), List.of(address), 0))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("'" + address + "' is not an IP address");
     }
 
     @Test
-    void a_share_has_about_its_size_and_keeps_its_clients_when_it_grows() {
+    void percentage_selects_that_share_of_clients_and_keeps_them_when_raised() {
         GrayRule tenth = new GrayRule(List.of(), List.of(), 10);
         GrayRule half = new GrayRule(List.of(), List.of(), 50);
         List<ConfigClient> clients = IntStream.range(0, 10_000)
                 .mapToObj(i -> client("orders-" + i, "10.0.0.1"))
                 .toList();
-        assertThat(clients.stream().filter(each -> tenth.matches(each, ID)).count())
+        assertThat(clients.stream().filter(client -> tenth.matches(client, ID)).count())
                 .isBetween(800L, 1200L);
-        assertThat(clients.stream().filter(each -> tenth.matches(each, ID) && !half.matches(each, ID)))
+        assertThat(clients.stream().filter(client -> tenth.matches(client, ID) && !half.matches(client, ID)))
                 .isEmpty();
     }
 
     @Test
-    void a_rule_for_nobody_is_a_mistake() {
+    void empty_rule_or_percentage_above_100_is_rejected() {
         assertThatThrownBy(() -> new GrayRule(List.of(), List.of(), 0)).hasMessageContaining("percent=10");
         assertThatThrownBy(() -> new GrayRule(List.of(), List.of(), 101)).hasMessageContaining("not 101");
     }

@@ -13,14 +13,14 @@ class HistoryTrimmerTest {
     private static final String DOCUMENTS = "/config/v1/documents/";
 
     @Test
-    void only_the_largest_histories_are_cut() {
+    void only_the_largest_histories_are_trimmed() {
         assertThat(HistoryTrimmer.largestShare(List.of(10L, 500L, 20L, 100L), 130))
                 .isEqualTo(50);
         assertThat(HistoryTrimmer.largestShare(List.of(10L, 120L), 130)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void versions_of_a_large_document_do_not_fill_the_store_or_cost_a_small_one_its_history() throws IOException {
+    void history_of_a_large_document_is_trimmed_without_affecting_a_small_one() throws IOException {
         try (TestMember member = new TestMember("--quota-backend-bytes=4000000")) {
             HttpTester http = new HttpTester(member.port());
             for (int version = 1; version <= 20; version++) {
@@ -30,7 +30,8 @@ class HistoryTrimmerTest {
             }
 
             for (int version = 1; version <= 90; version++) {
-                HttpTester.Answer published = http.send("PUT", DOCUMENTS + "large.txt", version + "x".repeat(60_000));
+                HttpTester.HttpResult published =
+                        http.send("PUT", DOCUMENTS + "large.txt", version + "x".repeat(60_000));
                 assertThat(published.status())
                         .as("version %d: %s", version, published.body())
                         .isLessThan(300);

@@ -22,7 +22,7 @@ class TextDiffTest {
     }
 
     @Test
-    void a_diff_that_takes_too_long_is_one_correct_hunk() throws PatchFailedException {
+    void expensive_diff_falls_back_to_a_single_hunk() throws PatchFailedException {
         String before = document("a");
         String after = document("b");
 

@@ -42,7 +42,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void an_archive_from_chinese_windows_is_read() throws IOException {
+    void archive_from_chinese_windows_is_read() throws IOException {
         // In GBK, the last character of the folder name ends with the same byte as a backslash.
         byte[] archive = zip(GBK, "配置乗\\订单\\库存.yml", "name: 订单服务的配置", "配置乗\\订单\\Thumbs.db", "x");
 
@@ -76,7 +76,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void version_1_has_applications() throws IOException {
+    void application_names_are_read_from_version_1_metadata() throws IOException {
         assertThat(read(zip(UTF_8, "G/a.b.yml", "1", ".meta.yml", "G.a.b~yml.app=shop\r\n")))
                 .containsExactly("G/a.b.yml {application=shop} 1");
     }
@@ -89,14 +89,14 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void a_subfolder_does_not_become_a_group() throws IOException {
+    void subfolder_does_not_become_a_group() throws IOException {
         byte[] archive = zip(UTF_8, "G/a", "1", "G/common/b", "2");
 
         assertThatThrownBy(() -> read(archive)).hasMessageContaining("G/a and G/common/b");
     }
 
     @Test
-    void an_archive_that_is_cut_off_or_corrupt_is_refused() throws IOException {
+    void truncated_or_corrupt_archive_is_rejected() throws IOException {
         byte[] archive = zip(UTF_8, "G/a", "first", "G/b", "second");
         for (int length = 0; length < archive.length; length++) {
             byte[] start = Arrays.copyOf(archive, length);

@@ -1,7 +1,6 @@
 package io.fairlead.server.service.healthcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
@@ -39,7 +38,7 @@ class ActiveChecksTest {
                 .isEqualTo(200);
     }
 
-    private static JsonNode await(HttpTester http, String id, boolean isAvailable) {
+    private static JsonNode awaitAvailability(HttpTester http, String id, boolean isAvailable) {
         return Awaitility.await(id + " is available: " + isAvailable)
                 .atMost(Duration.ofSeconds(60))
                 .until(
@@ -48,7 +47,7 @@ class ActiveChecksTest {
     }
 
     @Test
-    void an_instance_is_available_as_long_as_it_answers_well() throws IOException {
+    void instance_is_available_while_its_health_check_passes() throws IOException {
         AtomicInteger status = new AtomicInteger(500);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/health", exchange -> {
@@ -65,17 +64,26 @@ class ActiveChecksTest {
             register(http, "grpc", member.port(), "\"kind\":\"grpc\"");
             register(http, "unknown", member.port(), "\"kind\":\"grpc\",\"path\":\"nobody.Knows\"");
 
-            assertThat(await(http, "http", false).get("change").get("why").asText())
+            assertThat(awaitAvailability(http, "http", false)
+                            .get("change")
+                            .get("why")
+                            .asText())
                     .startsWith("health check failed: HTTP GET")
                     .endsWith("500 Internal Server Error");
-            assertThat(await(http, "unknown", false).get("change").get("why").asText())
+            assertThat(awaitAvailability(http, "unknown", false)
+                            .get("change")
+                            .get("why")
+                            .asText())
                     .contains("NOT_FOUND");
             status.set(204);
-            assertThat(await(http, "http", true).get("change").get("why").asText())
+            assertThat(awaitAvailability(http, "http", true)
+                            .get("change")
+                            .get("why")
+                            .asText())
                     .isEqualTo("health check passed again");
-            await(http, "closed", false);
-            await(http, "tcp", true);
-            await(http, "grpc", true);
+            awaitAvailability(http, "closed", false);
+            awaitAvailability(http, "tcp", true);
+            awaitAvailability(http, "grpc", true);
 
             String unchecked = "{\"host\":\"127.0.0.1\",\"port\":1,\"ttlSeconds\":0}";
             assertThat(http.send("PUT", SERVICE + "/instances/closed", unchecked)
@@ -90,7 +98,7 @@ class ActiveChecksTest {
     }
 
     @Test
-    void a_service_on_the_host_of_a_member_is_probed_but_the_ports_of_the_member_are_not() throws IOException {
+    void service_on_the_host_of_a_member_is_probed_but_the_ports_of_the_member_are_not() throws IOException {
         List<Integer> ports = Stream.generate(FreePort::next).limit(5).toList();
         try (TestMember member = new TestMember(
                         "--listen-metrics-urls=http://127.0.0.1:" + ports.get(0),
@@ -101,11 +109,11 @@ class ActiveChecksTest {
                 ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HttpTester http = new HttpTester(member.port());
             register(http, "near", socket.getLocalPort(), "\"kind\":\"tcp\"");
-            assertThat(firstResult(http, "near").get("output").asText()).endsWith("Success");
+            assertThat(awaitFirstResult(http, "near").get("output").asText()).endsWith("Success");
 
             for (int port : ports) {
                 register(http, "own" + port, port, "\"kind\":\"tcp\",\"leaveAfterSeconds\":1");
-                JsonNode check = firstResult(http, "own" + port);
+                JsonNode check = awaitFirstResult(http, "own" + port);
                 assertThat(check.get("output").asText())
                         .startsWith("not probed: ")
                         .contains("a port of a member");
@@ -119,14 +127,14 @@ class ActiveChecksTest {
                     "{'Name':'%s','ID':'consul','Check':{'TCP':'localhost:%d','Interval':'1s'}}"
                             .formatted(name, member.port())
                             .replace('\'', '"'));
-            assertThat(firstResult(http, "consul").get("status").asText())
+            assertThat(awaitFirstResult(http, "consul").get("status").asText())
                     .as("a Consul check starts as critical")
                     .isEqualTo("warning");
-            await(http, "consul", true);
+            awaitAvailability(http, "consul", true);
         }
     }
 
-    private static JsonNode firstResult(HttpTester http, String id) {
+    private static JsonNode awaitFirstResult(HttpTester http, String id) {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .until(
@@ -138,7 +146,7 @@ class ActiveChecksTest {
 
     @Test
     @Tag("extended")
-    void the_ports_of_other_members_are_not_probed(@TempDir Path directory) throws Exception {
+    void ports_of_other_members_are_not_probed(@TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 2)) {
             List<Integer> ports = List.of(FreePort.next(), FreePort.next());
             for (int i = 0; i < ports.size(); i++) {
@@ -151,7 +159,8 @@ class ActiveChecksTest {
             // The same member always probes this instance, so one of the two ports belongs to a different member.
             for (int port : ports) {
                 register(http, "other", port, "\"kind\":\"tcp\"");
-                assertThat(firstResult(http, "other").get("output").asText()).contains(port + " is a port of a member");
+                assertThat(awaitFirstResult(http, "other").get("output").asText())
+                        .contains(port + " is a port of a member");
             }
         }
     }

@@ -78,9 +78,9 @@ class ChecksInClusterTest {
         return response.json();
     }
 
-    private String probed(String name, String more) {
+    private String httpCheckJson(String name, String extraFields) {
         return "{'id':'%s','definition':{'kind':'http','target':'http://localhost:%s/%s','headers':{'X-Key':['hunter2']},%s}}"
-                .formatted(name, target.getAddress().getPort(), name, more);
+                .formatted(name, target.getAddress().getPort(), name, extraFields);
     }
 
     private JsonNode awaitOutput(String path, int check, String text) {
@@ -93,7 +93,7 @@ class ChecksInClusterTest {
                                 .contains(text));
     }
 
-    private int report(String path, String check, String status) {
+    private int reportCheckStatus(String path, String check, String status) {
         return leader().send(
                         "PUT",
                         path + "/checks/" + check + "/status",
@@ -102,10 +102,10 @@ class ChecksInClusterTest {
     }
 
     @Test
-    void the_first_probe_decides_at_once_and_each_check_has_its_own_status() {
+    void first_probe_decides_at_once_and_each_check_has_its_own_status() {
         String rarely = "'intervalMillis':3600000,'failuresBeforeCritical':3";
         statuses.put("bad", 500);
-        String[] checks = {probed("good", rarely), probed("bad", rarely)};
+        String[] checks = {httpCheckJson("good", rarely), httpCheckJson("bad", rarely)};
         register("first", "a", checks);
 
         awaitOutput(path("first", "a"), 0, "200 OK");
@@ -131,7 +131,7 @@ class ChecksInClusterTest {
     }
 
     @Test
-    void each_ttl_check_has_its_own_time_and_a_repeated_report_writes_nothing() {
+    void ttl_checks_expire_independently_and_a_repeated_report_writes_nothing() {
         String path = path("ttl", "a");
         String check = "{'id':'%s','definition':{'kind':'ttl','ttlMillis':%s}}";
         register(
@@ -141,24 +141,26 @@ class ChecksInClusterTest {
                 check.formatted("two", 600_000),
                 check.formatted("short", 500));
         assertThat(List.of(
-                        report(path, "one", "passing"), report(path, "two", "warning"), report(path, "no", "passing")))
+                        reportCheckStatus(path, "one", "passing"),
+                        reportCheckStatus(path, "two", "warning"),
+                        reportCheckStatus(path, "no", "passing")))
                 .containsExactly(204, 204, 404);
 
         JsonNode expired = awaitOutput(path, 2, "TTL expired");
-        report(path, "one", "passing");
-        report(path, "two", "warning");
+        reportCheckStatus(path, "one", "passing");
+        reportCheckStatus(path, "two", "warning");
 
         assertThat(expired.get("checks").findValuesAsText("status")).containsExactly("passing", "warning", "critical");
         assertThat(leader().send("GET", path).json()).isEqualTo(expired);
-        report(path, "short", "passing");
+        reportCheckStatus(path, "short", "passing");
         assertThat(awaitOutput(path, 2, "follows): said").get("available").asBoolean())
                 .isFalse();
     }
 
     @Test
-    void a_check_that_stays_critical_deregisters_its_instance() {
+    void check_that_stays_critical_deregisters_its_instance() {
         statuses.put("gone", 500);
-        register("leaving", "probed", probed("gone", "'intervalMillis':1000,'deregisterAfterMillis':300"));
+        register("leaving", "probed", httpCheckJson("gone", "'intervalMillis':1000,'deregisterAfterMillis':300"));
         register(
                 "leaving",
                 "reported",
@@ -173,9 +175,9 @@ class ChecksInClusterTest {
     }
 
     @Test
-    void the_members_share_the_probes_and_take_over_from_one_that_is_cut_off() {
+    void probes_are_distributed_and_taken_over_from_a_partitioned_member() {
         List<String> ids = IntStream.range(0, 32).mapToObj(i -> "i" + i).toList();
-        ids.forEach(id -> register("shared", id, probed("shared", "'intervalMillis':1000")));
+        ids.forEach(id -> register("shared", id, httpCheckJson("shared", "'intervalMillis':1000")));
         await().atMost(TIMEOUT)
                 .until(() -> cluster.members().stream()
                         .allMatch(member -> http(member)
@@ -200,7 +202,7 @@ class ChecksInClusterTest {
     }
 
     @Test
-    void the_health_checker_of_a_nacos_cluster_probes_its_persistent_instances() {
+    void health_checker_of_a_nacos_cluster_probes_its_persistent_instances() {
         statuses.put("open", 500);
         String instance = "/nacos/v1/ns/instance?serviceName=db&ephemeral=false&ip=127.0.0.1&port=";
         String checker =

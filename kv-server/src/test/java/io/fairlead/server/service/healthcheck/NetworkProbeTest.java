@@ -47,21 +47,21 @@ class NetworkProbeTest {
      * Simulates a member on another machine, which makes the filter block loopback addresses that are not explicitly
      * allowed.
      */
-    private static final MemberAddresses ELSEWHERE = new MemberAddresses(
+    private static final MemberAddresses REMOTE_MEMBER = new MemberAddresses(
             Set.of(), List.of(new MemberAddresses.Listener(false, Set.of(), Set.of(), Set.of(), Set.of())));
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final NetworkProbe probe = new NetworkProbe(
             ProbeAddressFilter.allowing(List.of("127.0.0.1")),
-            any -> CompletableFuture.completedFuture(ELSEWHERE),
+            any -> CompletableFuture.completedFuture(REMOTE_MEMBER),
             host -> new InetAddress[] {host.equals("blocked.test") ? InetAddress.getByName("127.0.0.2") : LOOPBACK});
-    private final HttpServer server = serve(HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0));
+    private final HttpServer server = startServer(HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0));
     private final int port = server.getAddress().getPort();
 
     NetworkProbeTest() throws IOException {}
 
     /** Starts a server that responds with the request path as status code and the query as {@code Location} header. */
-    private <S extends HttpServer> S serve(S created) {
+    private <S extends HttpServer> S startServer(S created) {
         created.createContext("/", exchange -> {
             var headers = exchange.getRequestHeaders();
             requests.add(String.join(
@@ -89,17 +89,17 @@ class NetworkProbeTest {
         server.stop(0);
     }
 
-    private ProbeResult run(CheckSpecBuilder spec) {
+    private ProbeResult runProbe(CheckSpecBuilder spec) {
         return probe.probe(INSTANCE, spec.build()).toCompletableFuture().join();
     }
 
-    private CheckSpecBuilder http(String path) {
+    private CheckSpecBuilder httpCheck(String path) {
         return CheckSpec.builder(CheckKind.HTTP).target("http://my_web.test:" + port + path);
     }
 
     @Test
-    void the_request_has_the_method_headers_and_body_and_goes_to_a_host_with_an_underscore() {
-        ProbeResult result = run(http("/200")
+    void request_has_the_method_headers_and_body_and_goes_to_a_host_with_an_underscore() {
+        ProbeResult result = runProbe(httpCheck("/200")
                 .method("POST")
                 .headers(Map.of("authorization", List.of("one", "two")))
                 .body("ping"));
@@ -112,32 +112,33 @@ class NetworkProbeTest {
 
     @Test
     void status_429_is_a_warning_and_other_errors_are_critical() {
-        assertThat(run(http("/429")).status()).isEqualTo(CheckStatus.WARNING);
-        assertThat(run(http("/503")).status()).isEqualTo(CheckStatus.CRITICAL);
+        assertThat(runProbe(httpCheck("/429")).status()).isEqualTo(CheckStatus.WARNING);
+        assertThat(runProbe(httpCheck("/503")).status()).isEqualTo(CheckStatus.CRITICAL);
     }
 
     @Test
     void redirects_are_followed_and_credentials_stay_with_their_host() {
-        CheckSpecBuilder spec = http("/307?302?http://other.test:" + port + "/200")
+        CheckSpecBuilder spec = httpCheck("/307?302?http://other.test:" + port + "/200")
                 .method("PUT")
                 .body("x")
                 .headers(Map.of("Authorization", List.of("secret")));
 
-        assertThat(run(spec).status()).isEqualTo(CheckStatus.PASSING);
+        assertThat(runProbe(spec).status()).isEqualTo(CheckStatus.PASSING);
         assertThat(requests)
                 .containsExactly(
                         "PUT my_web.test:" + port + " secret x",
                         "PUT my_web.test:" + port + " secret x",
                         "GET other.test:" + port + " null");
-        assertThat(run(http("/302?/200").disableRedirects(true)).summary()).endsWith("302 Found");
-        assertThat(run(http("/302")).summary()).endsWith("stopped after 10 redirects");
+        assertThat(runProbe(httpCheck("/302?/200").disableRedirects(true)).summary())
+                .endsWith("302 Found");
+        assertThat(runProbe(httpCheck("/302")).summary()).endsWith("stopped after 10 redirects");
     }
 
     @Test
-    void a_redirect_to_a_blocked_address_is_not_followed() throws IOException {
-        HttpServer blocked = serve(HttpServer.create(new InetSocketAddress("127.0.0.2", 0), 0));
+    void redirect_to_a_blocked_address_is_not_followed() throws IOException {
+        HttpServer blocked = startServer(HttpServer.create(new InetSocketAddress("127.0.0.2", 0), 0));
         try {
-            assertThatThrownBy(() -> run(http(
+            assertThatThrownBy(() -> runProbe(httpCheck(
                             "/302?http://blocked.test:" + blocked.getAddress().getPort() + "/200")))
                     .hasCauseInstanceOf(NotProbedException.class)
                     .hasMessageContaining("--registry-check-allow");
@@ -148,16 +149,16 @@ class NetworkProbeTest {
     }
 
     @Test
-    void an_ipv6_host_has_brackets_in_the_host_header() {
-        assertThat(run(CheckSpec.builder(CheckKind.HTTP).target("http://[::1]:" + port + "/200"))
+    void ipv6_host_has_brackets_in_the_host_header() {
+        assertThat(runProbe(CheckSpec.builder(CheckKind.HTTP).target("http://[::1]:" + port + "/200"))
                         .status())
                 .isEqualTo(CheckStatus.PASSING);
         assertThat(requests).containsExactly("GET [::1]:" + port + " null");
     }
 
     @Test
-    void localhost_stands_for_the_instance_if_the_address_of_the_client_is_blocked() {
-        assertThat(run(CheckSpec.builder(CheckKind.TCP)
+    void localhost_target_falls_back_to_the_instance_address_if_the_client_address_is_blocked() {
+        assertThat(runProbe(CheckSpec.builder(CheckKind.TCP)
                                 .target("localhost:" + port)
                                 .localHost("blocked.test"))
                         .summary())
@@ -165,14 +166,14 @@ class NetworkProbeTest {
     }
 
     @Test
-    void a_silent_target_times_out_and_is_disconnected() throws IOException {
+    void silent_target_times_out_and_is_disconnected() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 5, LOOPBACK)) {
             String address = "127.0.0.1:" + silent.getLocalPort();
             for (CheckSpecBuilder spec : List.of(
                     CheckSpec.builder(CheckKind.HTTP).target("http://" + address),
                     CheckSpec.builder(CheckKind.HTTP).target("https://" + address),
                     CheckSpec.builder(CheckKind.GRPC).target(address))) {
-                assertThat(run(spec.timeoutMillis(300)).summary()).endsWith("timed out");
+                assertThat(runProbe(spec.timeoutMillis(300)).summary()).endsWith("timed out");
                 try (Socket accepted = silent.accept()) {
                     accepted.setSoTimeout(30_000);
                     assertThatCode(() -> accepted.getInputStream().readAllBytes())
@@ -184,16 +185,16 @@ class NetworkProbeTest {
 
     @Test
     @SuppressWarnings("try")
-    void an_unknown_certificate_is_accepted_only_without_verification(@TempDir Path directory) throws Exception {
+    void unknown_certificate_is_accepted_only_without_verification(@TempDir Path directory) throws Exception {
         Certificates authority = new Certificates(directory, "ca");
         HttpsServer secure = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
-        secure.setHttpsConfigurator(new HttpsConfigurator(authority.client(authority.sign("web"))));
-        serve(secure);
+        secure.setHttpsConfigurator(new HttpsConfigurator(authority.clientContext(authority.sign("web"))));
+        startServer(secure);
         int grpcPort = FreePort.next();
         try (TestMember unused = new TestMember(
                 "--listen-client-urls=https://127.0.0.1:" + grpcPort,
                         "--advertise-client-urls=https://127.0.0.1:" + grpcPort,
-                "--cert-file=" + authority.crt("web"), "--key-file=" + authority.key("web"))) {
+                "--cert-file=" + authority.certificateFile("web"), "--key-file=" + authority.keyFile("web"))) {
             String address = "127.0.0.1:" + secure.getAddress().getPort();
             for (CheckSpecBuilder spec : List.of(
                     CheckSpec.builder(CheckKind.HTTP).target("https://" + address + "/200"),
@@ -201,8 +202,8 @@ class NetworkProbeTest {
                     CheckSpec.builder(CheckKind.GRPC)
                             .target("127.0.0.1:" + grpcPort)
                             .tls(true))) {
-                assertThat(run(spec).summary()).contains("certification path");
-                ProbeResult result = run(spec.tlsSkipVerify(true).tlsServerName("web.test"));
+                assertThat(runProbe(spec).summary()).contains("certification path");
+                ProbeResult result = runProbe(spec.tlsSkipVerify(true).tlsServerName("web.test"));
                 assertThat(result.status()).as(result.summary()).isEqualTo(CheckStatus.PASSING);
             }
         } finally {

@@ -31,7 +31,7 @@ class ProbeAddressFilterTest {
         return requireNonNull(NetUtil.createInetAddressFromIpAddressString(literal));
     }
 
-    private static Optional<String> rejection(String literal, int port, String... allowed) {
+    private static Optional<String> rejectionReason(String literal, int port, String... allowed) {
         return ProbeAddressFilter.allowing(List.of(allowed))
                 .rejectionReason(new InetSocketAddress(address(literal), port), MEMBERS, true);
     }
@@ -52,28 +52,30 @@ class ProbeAddressFilterTest {
                 "192.0.2.9"
             })
     void special_addresses_and_the_ports_of_members_are_blocked(String address) {
-        assertThat(rejection(address, 443).orElseThrow()).contains("--registry-check-allow");
+        assertThat(rejectionReason(address, 443).orElseThrow()).contains("--registry-check-allow");
     }
 
     @Test
     void other_addresses_and_listed_networks_are_allowed() {
-        assertThat(rejection("10.1.2.3", 2380)).isEmpty();
-        assertThat(rejection("fd00::7", 80)).isEmpty();
-        assertThat(rejection("192.0.2.9", 80))
+        assertThat(rejectionReason("10.1.2.3", 2380)).isEmpty();
+        assertThat(rejectionReason("fd00::7", 80)).isEmpty();
+        assertThat(rejectionReason("192.0.2.9", 80))
                 .as("another port of a load balancer")
                 .isEmpty();
-        assertThat(rejection("127.0.0.1", 80, "10.0.0.0/8", "127.0.0.0/8")).isEmpty();
-        assertThat(rejection("::1", 80, "127.0.0.0/8", "::1")).isEmpty();
-        assertThat(rejection("192.0.2.1", 80, "192.0.2.0/24")).isEmpty();
+        assertThat(rejectionReason("127.0.0.1", 80, "10.0.0.0/8", "127.0.0.0/8"))
+                .isEmpty();
+        assertThat(rejectionReason("::1", 80, "127.0.0.0/8", "::1")).isEmpty();
+        assertThat(rejectionReason("192.0.2.1", 80, "192.0.2.0/24")).isEmpty();
     }
 
     @Test
-    void a_peer_port_is_blocked_even_in_a_listed_network() {
-        assertThat(rejection("192.0.2.1", 2380, "192.0.2.0/24").orElseThrow()).contains("peer port");
+    void peer_port_is_blocked_even_in_a_listed_network() {
+        assertThat(rejectionReason("192.0.2.1", 2380, "192.0.2.0/24").orElseThrow())
+                .contains("peer port");
     }
 
     @Test
-    void an_invalid_network_is_named() {
+    void invalid_cidr_range_is_named_in_the_error() {
         assertThatThrownBy(() -> ProbeAddressFilter.allowing(List.of("127.0.0.0/8", "localhost")))
                 .hasMessage("'localhost' is not a CIDR range such as 127.0.0.0/8");
         assertThatThrownBy(() -> ProbeAddressFilter.allowing(List.of("10.0.0.0/99")))
@@ -82,14 +84,14 @@ class ProbeAddressFilterTest {
 
     @Test
     void other_ports_on_the_hosts_of_members_are_allowed() {
-        assertThat(rejection("127.0.0.1", 80)).isEmpty();
-        assertThat(rejection("192.0.2.2", 80)).isEmpty();
-        assertThat(rejection("192.0.2.1", 8500)).isEmpty();
-        assertThat(rejection("192.0.2.2", 8500)).isPresent();
+        assertThat(rejectionReason("127.0.0.1", 80)).isEmpty();
+        assertThat(rejectionReason("192.0.2.2", 80)).isEmpty();
+        assertThat(rejectionReason("192.0.2.1", 8500)).isEmpty();
+        assertThat(rejectionReason("192.0.2.2", 8500)).isPresent();
     }
 
     @Test
-    void a_loopback_address_of_an_unknown_machine_is_not_probed() {
+    void loopback_address_of_an_unknown_machine_is_not_probed() {
         assertThat(ProbeAddressFilter.allowing(List.of())
                         .rejectionReason(new InetSocketAddress(address("127.0.0.1"), 80), MEMBERS, false)
                         .orElseThrow())

@@ -21,7 +21,7 @@ class ResultCounterTest {
     /** Each letter is a check status: p for passing, w for warning, c for critical. */
     @ParameterizedTest
     @CsvSource({"c, c", "pccc, ppwc", "cpp, ccp", "pccpcc, ppwwww", "ccc, ccc", "pw, pw", "cpcpc, ccccc"})
-    void the_first_result_applies_at_once_and_later_ones_at_their_threshold(String results, String expected) {
+    void first_result_applies_at_once_and_later_ones_at_their_threshold(String results, String expected) {
         ResultCounter counter = new ResultCounter();
         Check check = Check.of("a", "", "", SPEC, CheckStatus.PASSING);
         StringBuilder statuses = new StringBuilder();

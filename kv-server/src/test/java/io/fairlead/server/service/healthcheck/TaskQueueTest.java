@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TaskQueueTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final TreeMap<Long, List<Runnable>> agenda = new TreeMap<>();
+    private final TreeMap<Long, List<Runnable>> scheduledTasks = new TreeMap<>();
     private final TaskStatistics statistics = new TaskStatistics(() -> {});
     private long now;
-    private int mostRunning;
+    private int maxRunning;
 
     private final Worker worker = new Worker() {
         @Override
@@ -32,7 +32,7 @@ class TaskQueueTest {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            List<Runnable> tasks = agenda.computeIfAbsent(now + delayNanos, any -> new ArrayList<>());
+            List<Runnable> tasks = scheduledTasks.computeIfAbsent(now + delayNanos, any -> new ArrayList<>());
             tasks.add(task);
             return () -> tasks.remove(task);
         }
@@ -67,7 +67,7 @@ class TaskQueueTest {
         @Override
         CompletionStage<Long> run() {
             starts.add(now);
-            mostRunning = Math.max(mostRunning, statistics.running());
+            maxRunning = Math.max(maxRunning, statistics.running());
             CompletableFuture<Long> done = new CompletableFuture<>();
             worker.schedule(durationNanos, () -> done.complete(10 * SECOND - durationNanos));
             return done;
@@ -75,9 +75,9 @@ class TaskQueueTest {
     }
 
     private void runUntil(long nanos) {
-        while (!agenda.isEmpty() && agenda.firstKey() <= nanos) {
-            now = agenda.firstKey();
-            List.copyOf(agenda.pollFirstEntry().getValue()).forEach(Runnable::run);
+        while (!scheduledTasks.isEmpty() && scheduledTasks.firstKey() <= nanos) {
+            now = scheduledTasks.firstKey();
+            List.copyOf(scheduledTasks.pollFirstEntry().getValue()).forEach(Runnable::run);
         }
         now = nanos;
     }
@@ -97,7 +97,7 @@ class TaskQueueTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 20, 500})
-    void slow_services_delay_no_other_and_stay_within_the_capacity(int services) {
+    void slow_services_do_not_delay_other_probes_or_exceed_the_concurrency_limit(int services) {
         List<Probe> slow = IntStream.range(0, 1_000)
                 .mapToObj(i -> new Probe("slow" + i % services, 9 * SECOND, 0))
                 .toList();
@@ -108,11 +108,11 @@ class TaskQueueTest {
 
         assertThat(fast.starts).singleElement().matches(start -> start < 100 * SECOND + SECOND / 20);
         assertThat(slow).allMatch(probe -> !probe.starts.isEmpty());
-        assertThat(mostRunning).isLessThanOrEqualTo(256);
+        assertThat(maxRunning).isLessThanOrEqualTo(256);
     }
 
     @Test
-    void a_cancelled_job_does_not_run_again() {
+    void cancelled_job_does_not_run_again() {
         List<Probe> probes = IntStream.range(0, 200)
                 .mapToObj(i -> new Probe("web", 2 * SECOND, 0))
                 .toList();

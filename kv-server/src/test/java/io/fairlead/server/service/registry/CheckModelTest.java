@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests an instance's list of checks, and its conversion from and to the older stored formats. */
 class CheckModelTest {
-    private static final String RELEASED = """
+    private static final String LEGACY_JSON = """
             {"service":"web","id":"w","host":"10.0.0.1","port":80,"status":"DOWN","healthy":false,"registeredMillis":5,"ttlSeconds":70,
              "silence":{"afterSeconds":10,"isOver":false},"check":{"kind":"http","port":81,"path":"/up"},
              "extras":{"consul.said":"critical","consul.output":"disk","consul.checks":%s}}""";
@@ -20,24 +20,24 @@ class CheckModelTest {
             [{"id":"t","name":"T","notes":"","kind":"ttl","target":"","ttlSeconds":10,"leaveSeconds":60,"failures":1},
              {"id":"h","name":"H","notes":"","kind":"http","target":"http://localhost:81/up","intervalSeconds":5,"failures":1}]""";
 
-    private static Instance released() {
-        return InstanceJson.read(
-                RELEASED.formatted(InstanceJson.write(DEFINITIONS).toStringUtf8())
-                        .getBytes(UTF_8));
+    private static Instance legacyInstance() {
+        return InstanceJson.read(LEGACY_JSON
+                .formatted(InstanceJson.write(DEFINITIONS).toStringUtf8())
+                .getBytes(UTF_8));
     }
 
-    private static InstanceBuilder web() {
+    private static InstanceBuilder instanceBuilder() {
         return new InstanceBuilder().service("web").id("w").host("10.0.0.1").port(80);
     }
 
-    private static Check ttl(String id) {
+    private static Check ttlCheck(String id) {
         return Check.of(
                 id, "", "", CheckSpec.builder(CheckKind.TTL).ttlMillis(1_500).build(), CheckStatus.PASSING);
     }
 
     @Test
-    void a_consul_record_of_the_last_release_is_read_as_checks() {
-        Instance instance = released();
+    void consul_record_of_the_last_release_is_read_as_checks() {
+        Instance instance = legacyInstance();
 
         assertThat(instance.checks())
                 .map(check -> check.id() + " " + check.kind() + " " + check.status())
@@ -53,56 +53,59 @@ class CheckModelTest {
     @Test
     void both_stored_forms_are_read_back_unchanged() {
         for (Instance instance : List.of(
-                released(), released().withTimedOut(true).withTimedOut(false).withTimedOut(true))) {
+                legacyInstance(),
+                legacyInstance().withTimedOut(true).withTimedOut(false).withTimedOut(true))) {
             assertThat(InstanceJson.read(InstanceJson.write(instance).toByteArray()))
                     .isEqualTo(instance);
             assertThat(InstanceJson.read(InstanceJson.writeMerged(instance).toByteArray()))
                     .isEqualTo(instance);
         }
-        assertThat(InstanceJson.writeMerged(released()).toStringUtf8())
+        assertThat(InstanceJson.writeMerged(legacyInstance()).toStringUtf8())
                 .contains("\"status\":\"DOWN\"", "\"path\":\"/up\"", "consul.said")
                 .doesNotContain("\"checks\"");
     }
 
     @Test
-    void feature_level_1_refuses_what_its_members_would_not_run() {
+    void feature_level_1_rejects_checks_that_older_members_cannot_run() {
         Check https = Check.of(
                 "s",
                 "",
                 "",
                 CheckSpec.builder(CheckKind.HTTP).target("https://web/").build(),
                 CheckStatus.PASSING);
-        for (List<Check> checks : List.of(List.of(ttl("a"), ttl("b")), List.of(https))) {
-            assertThatThrownBy(
-                            () -> InstanceJson.writeMerged(web().checks(checks).build()))
+        for (List<Check> checks : List.of(List.of(ttlCheck("a"), ttlCheck("b")), List.of(https))) {
+            assertThatThrownBy(() -> InstanceJson.writeMerged(
+                            instanceBuilder().checks(checks).build()))
                     .hasMessageContaining("feature level 2");
         }
     }
 
     @Test
     void removing_the_last_check_removes_what_was_derived_from_it() {
-        Instance plain = web().build();
-        Instance probed = web().check(new HealthCheck("tcp", 0, "", 0, 0, 0, 0))
+        Instance plain = instanceBuilder().build();
+        Instance probed = instanceBuilder()
+                .check(new HealthCheck("tcp", 0, "", 0, 0, 0, 0))
                 .healthy(false)
                 .build();
 
         assertThat(probed.checks()).map(check -> check.definition().target()).containsExactly("10.0.0.1:80");
         assertThat(probed.withoutCheck("check")).isEqualTo(plain);
-        assertThat(plain.withCheck(ttl("a")).withTimedOut(true).withoutCheck("a"))
+        assertThat(plain.withCheck(ttlCheck("a")).withTimedOut(true).withoutCheck("a"))
                 .isEqualTo(plain);
     }
 
     @Test
-    void the_outputs_of_many_checks_fit_the_record() {
+    void outputs_of_many_checks_fit_the_record() {
         List<Check> checks = IntStream.range(0, 64)
-                .mapToObj(i -> ttl("c" + i).withResult(CheckStatus.WARNING, "\1".repeat(5_000)))
+                .mapToObj(i -> ttlCheck("c" + i).withResult(CheckStatus.WARNING, "\1".repeat(5_000)))
                 .toList();
 
-        assertThat(InstanceJson.write(web().checks(checks).build()).size()).isLessThan(48 << 10);
+        assertThat(InstanceJson.write(instanceBuilder().checks(checks).build()).size())
+                .isLessThan(48 << 10);
     }
 
     @Test
-    void a_password_in_a_url_becomes_a_header_that_is_not_shown() {
+    void password_in_a_url_becomes_a_header_that_is_not_shown() {
         CheckSpec spec = CheckSpec.builder(CheckKind.HTTP)
                 .target("http://me:p%40ss@[::1]:81/a b?c")
                 .build();
@@ -123,7 +126,7 @@ class CheckModelTest {
         "TCP, web:80/a",
         "GRPC, a b:1"
     })
-    void an_invalid_target_is_rejected(CheckKind kind, String target) {
+    void invalid_target_is_rejected(CheckKind kind, String target) {
         assertThatThrownBy(() -> CheckSpec.builder(kind).target(target).build()).hasMessageContaining("the target of");
     }
 }

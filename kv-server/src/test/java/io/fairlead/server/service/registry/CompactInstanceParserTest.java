@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CompactInstanceParserTest {
     private static final String SYMBOLS = "\"\\{}[],:.-+0019eEnutrfa \n\u00e9";
 
-    private static byte[] stored(Random random) {
+    private static byte[] randomRecord(Random random) {
         Instance instance = new InstanceBuilder()
                 .service("Orders")
                 .id("i-" + random.nextInt())
@@ -35,29 +35,29 @@ class CompactInstanceParserTest {
     void reads_the_records_that_the_server_writes() {
         Random random = new Random(1);
         for (int i = 0; i < 200; i++) {
-            byte[] json = stored(random);
+            byte[] json = randomRecord(random);
             assertThat(CompactInstanceParser.parse(json)).isEqualTo(InstanceJson.bind(json));
         }
     }
 
     @Test
-    void a_changed_record_has_the_same_result_or_error_as_with_data_binding() {
+    void changed_record_has_the_same_result_or_error_as_with_data_binding() {
         Random random = new Random(2);
         for (int i = 0; i < 20_000; i++) {
-            StringBuilder text = new StringBuilder(new String(stored(random), StandardCharsets.UTF_8));
-            int at = random.nextInt(text.length());
+            StringBuilder text = new StringBuilder(new String(randomRecord(random), StandardCharsets.UTF_8));
+            int position = random.nextInt(text.length());
             String inserted =
                     random.nextBoolean() ? "" : String.valueOf(SYMBOLS.charAt(random.nextInt(SYMBOLS.length())));
-            text.replace(at, at + (random.nextInt(20) == 0 ? 1000 : random.nextInt(3)), inserted);
+            text.replace(position, position + (random.nextInt(20) == 0 ? 1000 : random.nextInt(3)), inserted);
             byte[] json = text.toString().getBytes(StandardCharsets.UTF_8);
 
-            assertThat(outcome(() -> InstanceJson.read(json)))
+            assertThat(resultOrError(() -> InstanceJson.read(json)))
                     .as("%s", text)
-                    .isEqualTo(outcome(() -> InstanceJson.bind(json)));
+                    .isEqualTo(resultOrError(() -> InstanceJson.bind(json)));
         }
     }
 
-    private static Object outcome(Supplier<Instance> parser) {
+    private static Object resultOrError(Supplier<Instance> parser) {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {

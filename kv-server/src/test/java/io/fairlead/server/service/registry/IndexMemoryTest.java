@@ -94,16 +94,16 @@ class IndexMemoryTest {
         return AdapterSupport.hosts(http, service);
     }
 
-    private void leaveFree(long bytes, long of) {
-        assertThat(ballast.tryHold(of - replica.indexes().neededBytes() - bytes))
+    private void reserveAllMemoryExcept(long bytes, long capacity) {
+        assertThat(ballast.tryHold(capacity - replica.indexes().neededBytes() - bytes))
                 .isTrue();
     }
 
     @Test
-    void a_full_member_rejects_growth_and_accepts_everything_else() {
+    void full_index_rejects_growth_but_accepts_updates_and_deletes() {
         putInstance("full", "a", 10_000).join();
         eventually(() -> assertThat(hosts("full")).containsExactly("a"));
-        leaveFree(0, replica.indexes().allowedBytes());
+        reserveAllMemoryExcept(0, replica.indexes().allowedBytes());
 
         assertThatThrownBy(putInstance("full", "b", 0)::join).hasMessageContainingAll("index_memory_bytes", "-Xmx");
         assertThatThrownBy(putInstance("full", "a", 20_000)::join).hasMessageContaining("index_memory_bytes");
@@ -113,8 +113,8 @@ class IndexMemoryTest {
     }
 
     @Test
-    void a_burst_does_not_exceed_the_allowance() {
-        leaveFree(200_000, replica.indexes().allowedBytes());
+    void write_burst_does_not_exceed_the_index_memory_limit() {
+        reserveAllMemoryExcept(200_000, replica.indexes().allowedBytes());
 
         List<CompletableFuture<Boolean>> burst = IntStream.range(0, 100)
                 .mapToObj(i -> putInstance("burst", "i" + i, 10_000).handle((result, failure) -> failure == null))
@@ -127,11 +127,11 @@ class IndexMemoryTest {
 
     @Test
     @Tag("extended")
-    void a_registry_that_does_not_fit_is_dropped_and_loaded_again_after_deletions() {
+    void registry_that_does_not_fit_is_dropped_and_loaded_again_after_deletions() {
         putInstance("dropped", "a", 100_000).join();
         putInstance("dropped", "b", 10).join();
         eventually(() -> assertThat(hosts("dropped")).hasSize(2));
-        leaveFree(50_000, replica.indexes().ceilingBytes());
+        reserveAllMemoryExcept(50_000, replica.indexes().ceilingBytes());
         ManualWorker worker = new ManualWorker();
         RegistryCache cache = new RegistryCache(
                 replica,
@@ -154,7 +154,7 @@ class IndexMemoryTest {
     }
 
     @Test
-    void an_instance_that_is_overwritten_with_garbage_leaves_and_others_stay() {
+    void instance_overwritten_with_garbage_is_removed_without_affecting_others() {
         long from = putInstance("garbage", "a", 0).join().revision();
         putInstance("garbage", "b", 0).join();
         long malformed = MalformedRecords.count();
@@ -171,7 +171,7 @@ class IndexMemoryTest {
 
     @Test
     @Tag("extended")
-    void the_event_history_returns_the_newest_events_that_fit() {
+    void event_history_returns_the_newest_events_that_fit() {
         long from = replica.revision() + 1;
         IntStream.range(0, 60)
                 .forEach(i -> putInstance("history", "a", 100_000 + i).join());
@@ -203,7 +203,7 @@ class IndexMemoryTest {
                 .join();
     }
 
-    private static long refusals() {
+    private static long rejectionCount() {
         return MemoryLimits.GROUP.limits().stream()
                 .filter(limit -> limit.name().equals("loaded_index_bytes"))
                 .mapToLong(Limit::timesExceeded)
@@ -212,10 +212,10 @@ class IndexMemoryTest {
 
     @Test
     @Tag("extended")
-    void a_registry_that_outgrows_the_heap_while_running_is_dropped_and_reported() {
+    void registry_that_outgrows_the_heap_while_running_is_dropped_and_reported() {
         putInstance("running", "a", 10_000).join();
         eventually(() -> assertThat(hosts("running")).containsExactly("a"));
-        long before = refusals();
+        long before = rejectionCount();
 
         IndexAllowance.Index registry = replica.indexes().indexes().stream()
                 .filter(index -> index.prefix().toStringUtf8().equals(InstanceKey.KEY_PREFIX))
@@ -227,12 +227,12 @@ class IndexMemoryTest {
         putInstance("running", "a", 9_000).join();
 
         eventually(() -> assertThat(registry.isDropped()).isTrue());
-        HttpTester.Answer ready = http.send("GET", "/readyz?verbose");
+        HttpTester.HttpResult ready = http.send("GET", "/readyz?verbose");
         assertThat(ready.status()).isEqualTo(200);
         assertThat(ready.body()).contains("[!]loaded_index warning: the service registry needs", "-Xmx");
-        assertThat(refusals()).isEqualTo(before);
+        assertThat(rejectionCount()).isEqualTo(before);
         assertThat(http.send("GET", "/registry/v1/services").body()).contains("loaded_index_bytes");
-        assertThat(refusals()).isEqualTo(before + 1);
+        assertThat(rejectionCount()).isEqualTo(before + 1);
 
         ballast.tryHold(0);
         eventually(() ->
@@ -241,7 +241,7 @@ class IndexMemoryTest {
 
     @Test
     @Tag("extended")
-    void a_slow_reader_of_a_streamed_list_is_charged_for_the_instances_that_it_keeps_alive(EmbeddedKv kv)
+    void slow_reader_of_a_streamed_list_is_charged_for_the_instances_that_it_keeps_alive(EmbeddedKv kv)
             throws IOException {
         IntStream.range(0, 200)
                 .forEach(i -> putInstance("slow", "i" + i, 100_000).join());

@@ -34,14 +34,14 @@ class LoadBalancerTest {
 
     private static Service service(RegisteredInstance... instances) {
         TreeMap<String, RegisteredInstance> all = new TreeMap<>();
-        for (RegisteredInstance one : instances) {
-            all.put(one.instance().id(), one);
+        for (RegisteredInstance registered : instances) {
+            all.put(registered.instance().id(), registered);
         }
         return new Service(ORDERS, all.values());
     }
 
     /** Returns a service with two instances, of weights 1 and 3. */
-    private static Service lightAndHeavy() {
+    private static Service weightedService() {
         return service(
                 instance("heavy", 3, InstanceStatus.UP, "east"), instance("light", 1, InstanceStatus.UP, "west"));
     }
@@ -53,7 +53,7 @@ class LoadBalancerTest {
                 .id();
     }
 
-    private static long heavyOf(int count, Supplier<String> choice) {
+    private static long countHeavyChoices(int count, Supplier<String> choice) {
         return IntStream.range(0, count)
                 .mapToObj(i -> choice.get())
                 .filter("heavy"::equals)
@@ -61,15 +61,15 @@ class LoadBalancerTest {
     }
 
     @Test
-    void round_robin_takes_one_after_the_other() {
-        Service service = lightAndHeavy();
-        assertThat(heavyOf(100, () -> choose(service, LoadBalancingPolicy.ROUND_ROBIN, "")))
+    void round_robin_ignores_weights() {
+        Service service = weightedService();
+        assertThat(countHeavyChoices(100, () -> choose(service, LoadBalancingPolicy.ROUND_ROBIN, "")))
                 .isEqualTo(50);
     }
 
     @Test
-    void weighted_round_robin_mixes_the_light_one_in() {
-        Service service = lightAndHeavy();
+    void weighted_round_robin_interleaves_instances() {
+        Service service = weightedService();
         assertThat(IntStream.range(0, 8)
                         .mapToObj(i -> choose(service, LoadBalancingPolicy.WEIGHTED_ROUND_ROBIN, ""))
                         .toList())
@@ -77,17 +77,17 @@ class LoadBalancerTest {
     }
 
     @Test
-    void random_choices_go_by_weight_if_they_are_to() {
-        Service service = lightAndHeavy();
-        assertThat(heavyOf(10_000, () -> choose(service, LoadBalancingPolicy.RANDOM, "")))
+    void only_weighted_random_follows_the_weights() {
+        Service service = weightedService();
+        assertThat(countHeavyChoices(10_000, () -> choose(service, LoadBalancingPolicy.RANDOM, "")))
                 .isCloseTo(5_000, Offset.offset(500L));
-        assertThat(heavyOf(10_000, () -> choose(service, LoadBalancingPolicy.WEIGHTED_RANDOM, "")))
+        assertThat(countHeavyChoices(10_000, () -> choose(service, LoadBalancingPolicy.WEIGHTED_RANDOM, "")))
                 .isCloseTo(7_500, Offset.offset(500L));
     }
 
     @Test
-    void least_connections_goes_by_what_instances_report() {
-        Service service = lightAndHeavy();
+    void least_connections_uses_the_reported_connection_counts() {
+        Service service = weightedService();
         connections.put("heavy", 20L);
         connections.put("light", 10L);
         assertThat(choose(service, LoadBalancingPolicy.LEAST_CONNECTIONS, "")).isEqualTo("light");
@@ -96,7 +96,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void a_client_keeps_its_instance_when_others_leave() {
+    void source_ip_policy_keeps_a_clients_instance_when_others_are_removed() {
         Service three = service(
                 instance("a", 1, InstanceStatus.UP, ""),
                 instance("b", 1, InstanceStatus.UP, ""),
@@ -117,9 +117,9 @@ class LoadBalancerTest {
     }
 
     @Test
-    void the_port_counts_if_it_is_to() {
-        Service service = lightAndHeavy();
-        assertThat(heavyOf(
+    void client_port_affects_only_the_source_ip_port_policy() {
+        Service service = weightedService();
+        assertThat(countHeavyChoices(
                         1,
                         () -> IntStream.range(1, 100)
                                         .mapToObj(port ->
@@ -135,7 +135,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void who_is_not_available_is_not_chosen_and_the_own_zone_comes_first() {
+    void unavailable_instances_are_skipped_and_the_local_zone_is_preferred() {
         Service service = service(
                 instance("drains", 1, InstanceStatus.DRAINING, "east"),
                 instance("idle", 0, InstanceStatus.UP, "east"),
@@ -143,7 +143,7 @@ class LoadBalancerTest {
                 instance("near", 1, InstanceStatus.UP, "east"));
         for (LoadBalancingPolicy policy : LoadBalancingPolicy.values()) {
             assertThat(resolver.resolve(service, policy, "east", "10.0.0.1:5", 9))
-                    .extracting(one -> one.instance().id())
+                    .extracting(registered -> registered.instance().id())
                     .containsExactly("near", "far");
         }
     }

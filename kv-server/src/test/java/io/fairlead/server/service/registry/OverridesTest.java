@@ -41,37 +41,37 @@ class OverridesTest {
                 "metadata | PATCH | \"\"                           | {'metadata':{'v':'2'}}   | /metadata/v      | 2              | 1",
                 "metadata | PATCH | \"\"                           | {'metadata':{'old':null}}| /metadata/old    | \"\"             | x"
             })
-    void an_override_survives_a_registration_and_can_be_undone(
-            String field, String method, String path, String body, String pointer, String overridden, String own) {
+    void override_survives_a_registration_and_can_be_undone(
+            String field, String method, String path, String body, String pointer, String overridden, String reported) {
         String instance = "each/instances/" + field;
-        client.ok("PUT", instance, REPORT);
-        client.ok(method, instance + path, body);
+        client.sendExpectingOk("PUT", instance, REPORT);
+        client.sendExpectingOk(method, instance + path, body);
 
-        client.ok("PUT", instance, REPORT.replace("'h'", "'moved'"));
+        client.sendExpectingOk("PUT", instance, REPORT.replace("'h'", "'moved'"));
         assertThat(client.get(instance).at(pointer).asText()).isEqualTo(overridden);
 
-        JsonNode undone =
-                client.ok("DELETE", instance + "/overrides?field=" + field).json();
-        assertThat(undone.at(pointer).asText()).isEqualTo(own);
+        JsonNode undone = client.sendExpectingOk("DELETE", instance + "/overrides?field=" + field)
+                .json();
+        assertThat(undone.at(pointer).asText()).isEqualTo(reported);
         assertThat(undone.has("overrides")).isFalse();
     }
 
     @Test
-    void reported_values_still_change_below_the_overrides() {
+    void reported_values_are_updated_while_overridden() {
         String instance = "below/instances/a";
-        client.ok("PUT", instance, REPORT);
-        client.ok(
+        client.sendExpectingOk("PUT", instance, REPORT);
+        client.sendExpectingOk(
                 "POST",
                 "/registry/v1/releases",
                 "{'instances':[{'service':'below','id':'a','weight':9,'metadata':{'canary':'yes'}}]}");
 
-        JsonNode layered = client.ok("PUT", instance, "{'host':'h','weight':5,'metadata':{'v':'3'}}")
+        JsonNode layered = client.sendExpectingOk("PUT", instance, "{'host':'h','weight':5,'metadata':{'v':'3'}}")
                 .json();
         assertThat(layered.get("weight").asDouble()).isEqualTo(9);
         assertThat(layered.get("metadata").toString()).isEqualTo("{\"canary\":\"yes\",\"v\":\"3\"}");
         assertThat(layered.at("/reported/weight").asDouble()).isEqualTo(5);
 
-        assertThat(client.ok("DELETE", instance + "/overrides")
+        assertThat(client.sendExpectingOk("DELETE", instance + "/overrides")
                         .json()
                         .get("weight")
                         .asDouble())
@@ -81,19 +81,19 @@ class OverridesTest {
     }
 
     @Test
-    void overrides_survive_an_expiry_and_a_restart_but_not_the_retention_or_a_deregistration(EmbeddedKv kv) {
+    void overrides_survive_an_expiry_and_a_restart_but_not_a_deregistration(EmbeddedKv kv) {
         drainAndAwaitExpiry("away/instances/back");
         kv.members().get(0).stop();
         kv.heal();
         connect(kv);
 
-        assertThat(client.ok("PUT", "away/instances/back", REPORT)
+        assertThat(client.sendExpectingOk("PUT", "away/instances/back", REPORT)
                         .json()
                         .get("available")
                         .asBoolean())
                 .isFalse();
-        client.ok("DELETE", "away/instances/back");
-        assertThat(client.ok("PUT", "away/instances/back", REPORT)
+        client.sendExpectingOk("DELETE", "away/instances/back");
+        assertThat(client.sendExpectingOk("PUT", "away/instances/back", REPORT)
                         .json()
                         .get("available")
                         .asBoolean())
@@ -105,13 +105,13 @@ class OverridesTest {
         try (EmbeddedKv kv =
                 EmbeddedKv.builder().options("--registry-override-retention=1s").start()) {
             connect(kv);
-            client.ok("PUT", "away/instances/present", REPORT);
-            client.ok("POST", "away/instances/present/drain");
+            client.sendExpectingOk("PUT", "away/instances/present", REPORT);
+            client.sendExpectingOk("POST", "away/instances/present/drain");
             drainAndAwaitExpiry("away/instances/gone");
 
             eventually(() -> assertThat(client.countKeys("@sys/registry/overrides/public/DEFAULT_GROUP/away/"))
                     .isEqualTo(1));
-            assertThat(client.ok("PUT", "away/instances/gone", REPORT)
+            assertThat(client.sendExpectingOk("PUT", "away/instances/gone", REPORT)
                             .json()
                             .get("available")
                             .asBoolean())
@@ -120,65 +120,67 @@ class OverridesTest {
     }
 
     private void drainAndAwaitExpiry(String instance) {
-        client.ok("PUT", instance, REPORT);
-        client.ok("POST", instance + "/drain");
-        client.ok("PUT", instance, "{'host':'h','ttlSeconds':2}");
-        eventually(() -> assertThat(client.has(instance)).isFalse());
+        client.sendExpectingOk("PUT", instance, REPORT);
+        client.sendExpectingOk("POST", instance + "/drain");
+        client.sendExpectingOk("PUT", instance, "{'host':'h','ttlSeconds':2}");
+        eventually(() -> assertThat(client.hasInstance(instance)).isFalse());
     }
 
     @Test
-    void nacos_keeps_enabled_weight_and_metadata_when_its_client_returns() {
+    void nacos_overrides_survive_reregistration() {
         String instance = "/nacos/v1/ns/instance?serviceName=nacos&ip=192.0.2.1&port=80";
-        client.ok("POST", instance + "&metadata=v%3D1");
-        client.ok("PUT", instance + "&enabled=false&weight=7&metadata=canary%3Dyes");
+        client.sendExpectingOk("POST", instance + "&metadata=v%3D1");
+        client.sendExpectingOk("PUT", instance + "&enabled=false&weight=7&metadata=canary%3Dyes");
 
-        client.ok("DELETE", instance);
-        client.ok("POST", instance + "&metadata=v%3D2");
-        JsonNode host = client.ok("GET", instance).json();
+        client.sendExpectingOk("DELETE", instance);
+        client.sendExpectingOk("POST", instance + "&metadata=v%3D2");
+        JsonNode host = client.sendExpectingOk("GET", instance).json();
         assertThat(host.get("enabled").asBoolean()).isFalse();
         assertThat(host.get("weight").asDouble()).isEqualTo(7);
         assertThat(host.get("metadata").toString()).isEqualTo("{\"canary\":\"yes\",\"v\":\"2\"}");
 
-        client.ok("PUT", instance + "&enabled=true");
-        assertThat(client.ok("GET", instance).json().get("enabled").asBoolean()).isTrue();
+        client.sendExpectingOk("PUT", instance + "&enabled=true");
+        assertThat(client.sendExpectingOk("GET", instance).json().get("enabled").asBoolean())
+                .isTrue();
     }
 
     @Test
     void nacos_can_enable_an_instance_that_registers_as_disabled() {
         String instance = "/nacos/v1/ns/instance?serviceName=warming&ip=192.0.2.1&port=80";
-        client.ok("POST", instance + "&enabled=false");
-        client.ok("PUT", instance + "&enabled=true");
+        client.sendExpectingOk("POST", instance + "&enabled=false");
+        client.sendExpectingOk("PUT", instance + "&enabled=true");
 
-        client.ok("POST", instance + "&enabled=false");
+        client.sendExpectingOk("POST", instance + "&enabled=false");
 
-        assertThat(client.ok("GET", instance).json().get("enabled").asBoolean()).isTrue();
+        assertThat(client.sendExpectingOk("GET", instance).json().get("enabled").asBoolean())
+                .isTrue();
     }
 
     @Test
     void consul_keeps_maintenance_with_its_reason_and_shows_a_drain() {
-        String service = RegistryClient.consul("web", "'TTL':'10m','Status':'passing'");
-        client.ok("PUT", "/v1/agent/service/register", service);
-        client.ok("PUT", "/v1/agent/service/maintenance/web?enable=true&reason=disk");
-        client.ok("PUT", "/v1/agent/service/register", service);
-        assertThat(client.ok("GET", "/v1/health/checks/web").json().findValuesAsText("Notes"))
+        String service = RegistryClient.consulRegistration("web", "'TTL':'10m','Status':'passing'");
+        client.sendExpectingOk("PUT", "/v1/agent/service/register", service);
+        client.sendExpectingOk("PUT", "/v1/agent/service/maintenance/web?enable=true&reason=disk");
+        client.sendExpectingOk("PUT", "/v1/agent/service/register", service);
+        assertThat(client.sendExpectingOk("GET", "/v1/health/checks/web").json().findValuesAsText("Notes"))
                 .contains("disk");
-        client.ok("PUT", "/v1/agent/service/maintenance/web?enable=false");
-        assertThat(client.passing("web")).isEqualTo(1);
+        client.sendExpectingOk("PUT", "/v1/agent/service/maintenance/web?enable=false");
+        assertThat(client.countPassing("web")).isEqualTo(1);
 
-        client.ok("POST", "web/instances/web/drain");
-        client.ok("PUT", "/v1/agent/check/warn/service:web");
-        client.ok("PUT", "/v1/agent/check/pass/service:web");
-        assertThat(client.passing("web")).isZero();
-        client.ok("DELETE", "web/instances/web/drain");
-        assertThat(client.passing("web")).isEqualTo(1);
+        client.sendExpectingOk("POST", "web/instances/web/drain");
+        client.sendExpectingOk("PUT", "/v1/agent/check/warn/service:web");
+        client.sendExpectingOk("PUT", "/v1/agent/check/pass/service:web");
+        assertThat(client.countPassing("web")).isZero();
+        client.sendExpectingOk("DELETE", "web/instances/web/drain");
+        assertThat(client.countPassing("web")).isEqualTo(1);
     }
 
     @Test
     void removing_a_status_through_eureka_restores_the_status_of_an_instance_of_another_api() {
-        client.ok("PUT", "foreign/instances/a", REPORT);
-        client.ok("PUT", "/eureka/apps/FOREIGN/a/status?value=OUT_OF_SERVICE");
+        client.sendExpectingOk("PUT", "foreign/instances/a", REPORT);
+        client.sendExpectingOk("PUT", "/eureka/apps/FOREIGN/a/status?value=OUT_OF_SERVICE");
 
-        client.ok("DELETE", "/eureka/apps/FOREIGN/a/status");
+        client.sendExpectingOk("DELETE", "/eureka/apps/FOREIGN/a/status");
 
         assertThat(client.get("foreign/instances/a").get("available").asBoolean())
                 .isTrue();
@@ -186,12 +188,12 @@ class OverridesTest {
 
     @Test
     void eureka_keeps_metadata_that_an_operator_has_set() {
-        client.ok("POST", "/eureka/apps/SHOP", RegistryClient.eureka("SHOP", "a"));
-        client.ok("PUT", "/eureka/apps/SHOP/a/metadata?v=2");
+        client.sendExpectingOk("POST", "/eureka/apps/SHOP", RegistryClient.eurekaRegistration("SHOP", "a"));
+        client.sendExpectingOk("PUT", "/eureka/apps/SHOP/a/metadata?v=2");
 
-        client.ok("POST", "/eureka/apps/SHOP", RegistryClient.eureka("SHOP", "a"));
+        client.sendExpectingOk("POST", "/eureka/apps/SHOP", RegistryClient.eurekaRegistration("SHOP", "a"));
 
-        assertThat(client.ok("GET", "/eureka/apps/SHOP/a")
+        assertThat(client.sendExpectingOk("GET", "/eureka/apps/SHOP/a")
                         .json()
                         .at("/instance/metadata/v")
                         .asText())
@@ -203,8 +205,8 @@ class OverridesTest {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             RegistryClient open = new RegistryClient(kv.members().get(0));
             String report = "{\"host\":\"h\",\"ttlSeconds\":0}";
-            open.ok("PUT", "theirs/instances/a", report);
-            AdapterSupport.enableUsers(open.http, "@sys/registry/instances/public/DEFAULT_GROUP/ours/");
+            open.sendExpectingOk("PUT", "theirs/instances/a", report);
+            AdapterSupport.enableAuthentication(open.http, "@sys/registry/instances/public/DEFAULT_GROUP/ours/");
             String[] app = {"Authorization", AdapterSupport.token(open.http, "app")};
             String ours = RegistryClient.SERVICES + "ours/instances/a";
 

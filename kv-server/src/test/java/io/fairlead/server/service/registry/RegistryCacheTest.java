@@ -16,36 +16,36 @@ import org.junit.jupiter.api.Test;
 @KvCluster
 class RegistryCacheTest {
     @Test
-    void a_reader_that_is_overtaken_by_a_change_gives_nobody_its_old_directory(EmbeddedKv kv)
+    void slow_reader_does_not_complete_other_waiters_with_its_stale_snapshot(EmbeddedKv kv)
             throws InterruptedException {
         Replica replica = kv.members().get(0).server().replica();
-        RegistryCache index = new RegistryCache(
+        RegistryCache cache = new RegistryCache(
                 replica,
                 Clock.systemUTC(),
                 new ManualWorker(),
                 new SelfPreservation(RegistryRules.DEFAULTS, new ManualWorker(), lease -> null));
-        AdapterSupport.eventually(() -> assertThat(index.snapshot()).isNotNull());
+        AdapterSupport.eventually(() -> assertThat(cache.snapshot()).isNotNull());
         CompletableFuture<Boolean> hasOld = new CompletableFuture<>();
         CompletableFuture<Boolean> hasNew = new CompletableFuture<>();
-        CompletableFuture<Boolean> hasGoneOn = new CompletableFuture<>();
+        CompletableFuture<Boolean> hasFinished = new CompletableFuture<>();
         // The slow thread pauses while it holds the old snapshot. The thread that publishes the new one then waits for
         // the slow thread to finish.
         Thread slow = new Thread(() -> {
-            index.await(any -> true);
+            cache.await(any -> true);
             hasOld.complete(true);
-            hasGoneOn.complete(true);
+            hasFinished.complete(true);
         });
-        index.await(directory -> {
+        cache.await(snapshot -> {
             if (Thread.currentThread() == slow) {
                 hasOld.complete(true);
                 hasNew.join();
-            } else if (directory.size() == 1) {
+            } else if (snapshot.size() == 1) {
                 hasNew.complete(true);
-                hasGoneOn.join();
+                hasFinished.join();
             }
             return false;
         });
-        CompletionStage<RegistrySnapshot> reached = index.awaitRevision(replica.revision() + 1);
+        CompletionStage<RegistrySnapshot> reached = cache.awaitRevision(replica.revision() + 1);
         slow.start();
         hasOld.join();
 

@@ -8,7 +8,7 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -31,7 +31,7 @@ final class RegistryClient {
         });
     }
 
-    Answer send(String method, String path, String body) {
+    HttpResult send(String method, String path, String body) {
         return http.send(
                 method,
                 path.startsWith("/") ? path : SERVICES + path,
@@ -45,28 +45,30 @@ final class RegistryClient {
     /**
      * Sends a request and asserts that it succeeds. A path without a leading slash is relative to {@link #SERVICES}.
      */
-    Answer ok(String method, String path, String body) {
-        Answer answer = send(method, path, body);
-        assertThat(answer.status()).as("%s %s: %s", method, path, answer.body()).isLessThan(300);
-        return answer;
+    HttpResult sendExpectingOk(String method, String path, String body) {
+        HttpResult response = send(method, path, body);
+        assertThat(response.status())
+                .as("%s %s: %s", method, path, response.body())
+                .isLessThan(300);
+        return response;
     }
 
-    Answer ok(String method, String path) {
-        return ok(method, path, "");
+    HttpResult sendExpectingOk(String method, String path) {
+        return sendExpectingOk(method, path, "");
     }
 
     JsonNode get(String instance) {
-        return ok("GET", instance + "?consistent").json();
+        return sendExpectingOk("GET", instance + "?consistent").json();
     }
 
-    boolean has(String instance) {
+    boolean hasInstance(String instance) {
         int status = send("GET", instance + "?consistent", "").status();
         assertThat(status).isIn(200, 404);
         return status == 200;
     }
 
-    int passing(String service) {
-        return ok("GET", "/v1/health/service/" + service + "?passing&stale")
+    int countPassing(String service) {
+        return sendExpectingOk("GET", "/v1/health/service/" + service + "?passing&stale")
                 .json()
                 .size();
     }
@@ -82,12 +84,12 @@ final class RegistryClient {
                 .join();
     }
 
-    static String eureka(String app, String id) {
+    static String eurekaRegistration(String app, String id) {
         return "{'instance':{'app':'%s','instanceId':'%s','hostName':'h','ipAddr':'192.0.2.1','status':'UP','metadata':{'v':'1'},'leaseInfo':{'durationInSecs':3600},'dataCenterInfo':{'name':'MyOwn'}}}"
                 .formatted(app, id);
     }
 
-    static String consul(String name, String check) {
+    static String consulRegistration(String name, String check) {
         return "{'Name':'%s','Address':'192.0.2.1','Port':80,'Check':{%s}}".formatted(name, check);
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
         options = {"--election-timeout=500", "--heartbeat-interval=50", "--registry-check-allow=127.0.0.0/8"})
 @Tag("extended")
 class RegistryFailoverTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final AtomicInteger status = new AtomicInteger(500);
     private final AtomicInteger probes = new AtomicInteger();
@@ -39,8 +39,8 @@ class RegistryFailoverTest {
 
     @BeforeEach
     void start(EmbeddedKv kv) throws IOException {
-        leader = AdapterSupport.leader(kv);
-        client = new RegistryClient(AdapterSupport.other(kv, leader));
+        leader = AdapterSupport.awaitLeader(kv);
+        client = new RegistryClient(AdapterSupport.otherRunningMember(kv, leader));
         service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.createContext("/", exchange -> {
             probes.incrementAndGet();
@@ -59,8 +59,8 @@ class RegistryFailoverTest {
      * Repeatedly asserts a condition until {@code time} has passed since {@code sinceNanos}. A violation observed after
      * that deadline is ignored.
      */
-    private static void holdsUntil(long sinceNanos, Duration time, BooleanSupplier condition) {
-        Awaitility.await().atMost(LIMIT).pollInSameThread().until(() -> {
+    private static void assertHoldsUntil(long sinceNanos, Duration time, BooleanSupplier condition) {
+        Awaitility.await().atMost(TIMEOUT).pollInSameThread().until(() -> {
             boolean holds = condition.getAsBoolean();
             Duration passed = Duration.ofNanos(System.nanoTime() - sinceNanos);
             assertThat(holds || passed.compareTo(time) >= 0)
@@ -75,39 +75,42 @@ class RegistryFailoverTest {
     }
 
     @Test
-    void a_ttl_check_that_is_older_than_its_ttl_still_passes_after_a_leader_change_and_fails_in_the_end() {
-        client.ok("PUT", "/v1/agent/service/register", RegistryClient.consul("ttl", "'TTL':'3s'"));
-        holdsUntil(
+    void renewed_ttl_check_keeps_its_full_ttl_after_a_leader_change() {
+        client.sendExpectingOk(
+                "PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("ttl", "'TTL':'3s'"));
+        assertHoldsUntil(
                 System.nanoTime(),
                 Duration.ofSeconds(4),
-                () -> client.ok("PUT", "/v1/agent/check/pass/service:ttl").status() == 200);
+                () -> client.sendExpectingOk("PUT", "/v1/agent/check/pass/service:ttl")
+                                .status()
+                        == 200);
         long sent = System.nanoTime();
-        client.ok("PUT", "/v1/agent/check/pass/service:ttl");
+        client.sendExpectingOk("PUT", "/v1/agent/check/pass/service:ttl");
 
         leader.stop();
 
-        holdsUntil(sent, Duration.ofSeconds(3), () -> client.passing("ttl") == 1);
-        eventually(() -> assertThat(client.passing("ttl")).isZero());
+        assertHoldsUntil(sent, Duration.ofSeconds(3), () -> client.countPassing("ttl") == 1);
+        eventually(() -> assertThat(client.countPassing("ttl")).isZero());
     }
 
     @Test
-    void a_late_heartbeat_just_before_the_leader_dies_is_good_for_the_whole_ttl() {
+    void late_heartbeat_just_before_the_leader_dies_is_good_for_the_whole_ttl() {
         String instance = "late/instances/a";
         long registered = System.nanoTime();
-        client.ok("PUT", instance, "{'host':'h','ttlSeconds':6}");
-        holdsUntil(registered, Duration.ofSeconds(4), () -> isListed(instance));
+        client.sendExpectingOk("PUT", instance, "{'host':'h','ttlSeconds':6}");
+        assertHoldsUntil(registered, Duration.ofSeconds(4), () -> isListed(instance));
         long sent = System.nanoTime();
-        client.ok("POST", instance + "/heartbeat");
+        client.sendExpectingOk("POST", instance + "/heartbeat");
 
         leader.kill();
 
-        holdsUntil(sent, Duration.ofSeconds(6), () -> isListed(instance));
-        eventually(() -> assertThat(client.has(instance)).isFalse());
+        assertHoldsUntil(sent, Duration.ofSeconds(6), () -> isListed(instance));
+        eventually(() -> assertThat(client.hasInstance(instance)).isFalse());
     }
 
     private String registerFailing(String id) {
         String instance = "probed/instances/" + id;
-        client.ok(
+        client.sendExpectingOk(
                 "PUT",
                 instance,
                 "{'host':'127.0.0.1','port':%d,'ttlSeconds':0,'check':{'kind':'http','intervalSeconds':1,'failures':1,'leaveAfterSeconds':3}}"
@@ -118,12 +121,12 @@ class RegistryFailoverTest {
     }
 
     private void awaitProbes(int count) {
-        int wanted = probes.get() + count;
-        eventually(() -> assertThat(probes.get()).isGreaterThanOrEqualTo(wanted));
+        int expected = probes.get() + count;
+        eventually(() -> assertThat(probes.get()).isGreaterThanOrEqualTo(expected));
     }
 
     @Test
-    void a_deposed_leader_does_not_deregister_an_instance_that_has_recovered(EmbeddedKv kv) {
+    void deposed_leader_does_not_deregister_an_instance_that_has_recovered(EmbeddedKv kv) {
         String instance = registerFailing("deposed");
         leader.pause();
         status.set(200);
@@ -134,39 +137,40 @@ class RegistryFailoverTest {
         kv.heal();
 
         awaitProbes(2);
-        assertThat(client.has(instance)).isTrue();
-        client.ok("DELETE", instance);
+        assertThat(client.hasInstance(instance)).isTrue();
+        client.sendExpectingOk("DELETE", instance);
     }
 
     @Test
-    void an_outage_does_not_count_as_failing_but_failed_probes_do(EmbeddedKv kv) {
+    void cluster_outage_does_not_count_toward_deregistration_but_failed_probes_do(EmbeddedKv kv) {
         String instance = registerFailing("outage");
         kv.members().forEach(EmbeddedMember::kill);
         status.set(200);
-        holdsUntil(System.nanoTime(), Duration.ofSeconds(3), () -> kv.leader().isEmpty());
+        assertHoldsUntil(
+                System.nanoTime(), Duration.ofSeconds(3), () -> kv.leader().isEmpty());
 
         kv.heal();
-        client = new RegistryClient(AdapterSupport.leader(kv));
+        client = new RegistryClient(AdapterSupport.awaitLeader(kv));
 
         eventually(() ->
                 assertThat(client.get(instance).get("healthy").asBoolean()).isTrue());
         status.set(500);
-        eventually(() -> assertThat(client.has(instance)).isFalse());
+        eventually(() -> assertThat(client.hasInstance(instance)).isFalse());
     }
 
     @Test
-    void a_verdict_has_no_effect_once_the_record_or_the_term_has_changed() {
+    void eviction_has_no_effect_after_the_record_or_term_has_changed() {
         Replica replica = leader.server().replica();
         ManualWorker worker = new ManualWorker();
         RegistryRules rules = RegistryRules.DEFAULTS;
         Registry registry = new Registry(
                 replica, Clock.systemUTC(), worker, 2, rules, new SelfPreservation(rules, worker, lease -> null));
         InstanceKey key = InstanceKey.of("judged", "a");
-        long first = client.ok("PUT", "judged/instances/a", "{'host':'h','ttlSeconds':0}")
+        long first = client.sendExpectingOk("PUT", "judged/instances/a", "{'host':'h','ttlSeconds':0}")
                 .json()
                 .get("revision")
                 .asLong();
-        long second = client.ok("PUT", "judged/instances/a", "{'host':'i','ttlSeconds':0}")
+        long second = client.sendExpectingOk("PUT", "judged/instances/a", "{'host':'i','ttlSeconds':0}")
                 .json()
                 .get("revision")
                 .asLong();
@@ -183,7 +187,7 @@ class RegistryFailoverTest {
                         .toCompletableFuture()
                         .join())
                 .isFalse();
-        assertThat(client.has("judged/instances/a")).isTrue();
+        assertThat(client.hasInstance("judged/instances/a")).isTrue();
         eventually(() -> assertThat(registry.evict(new FencingToken(replica.term(), second), key, "test")
                         .toCompletableFuture()
                         .join())
@@ -191,20 +195,20 @@ class RegistryFailoverTest {
     }
 
     @Test
-    void a_member_that_lags_does_not_mistake_an_old_record_for_an_unchanged_one(EmbeddedKv kv) {
-        EmbeddedMember lagging = AdapterSupport.other(kv, leader);
+    void member_that_lags_does_not_mistake_an_old_record_for_an_unchanged_one(EmbeddedKv kv) {
+        EmbeddedMember lagging = AdapterSupport.otherRunningMember(kv, leader);
         String instance = "lagging/instances/a";
-        client.ok("PUT", instance, "{'host':'first','ttlSeconds':0}");
+        client.sendExpectingOk("PUT", instance, "{'host':'first','ttlSeconds':0}");
         kv.partition(lagging);
         RegistryClient majority = new RegistryClient(leader);
-        majority.ok("PUT", instance, "{'host':'second','ttlSeconds':0}");
+        majority.sendExpectingOk("PUT", instance, "{'host':'second','ttlSeconds':0}");
 
         assertThat(client.send("PUT", instance, "{'host':'first','ttlSeconds':0}")
                         .status())
                 .isGreaterThanOrEqualTo(500);
 
         kv.heal();
-        eventually(() -> client.ok("PUT", instance, "{'host':'first','ttlSeconds':0}"));
+        eventually(() -> client.sendExpectingOk("PUT", instance, "{'host':'first','ttlSeconds':0}"));
         assertThat(majority.get(instance).get("host").asText()).isEqualTo("first");
     }
 }

@@ -11,8 +11,8 @@ import io.etcd.jetcd.options.LeaseOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.HttpTester.Events;
+import io.fairlead.server.HttpTester.EventStream;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.ProcessCluster;
 import java.io.IOException;
 import java.io.StringReader;
@@ -58,7 +58,7 @@ class RegistryFaultsTest {
 
     /** A failure to inject into the cluster. */
     private interface Fault {
-        void strike() throws Exception;
+        void inject() throws Exception;
     }
 
     @BeforeAll
@@ -66,8 +66,8 @@ class RegistryFaultsTest {
         cluster = new ProcessCluster(directory, 3);
         cluster.startAll();
         fleet = new RegistryFleet(cluster, "orders", 30);
-        awaitEverybodyListed();
-        fleet.watch();
+        awaitAllInstancesListed();
+        fleet.startPolling();
     }
 
     @AfterAll
@@ -77,18 +77,18 @@ class RegistryFaultsTest {
     }
 
     @BeforeEach
-    void startKilled() throws IOException {
+    void restartKilledMembers() throws IOException {
         cluster.restartKilled();
     }
 
-    private static void awaitEverybodyListed() {
+    private static void awaitAllInstancesListed() {
         Awaitility.await("every member lists all instances")
                 .atMost(Duration.ofSeconds(30))
                 .ignoreException(UncheckedIOException.class)
                 .until(() -> {
                     boolean isListed = true;
                     for (int member = 0; member < cluster.size(); member++) {
-                        isListed &= fleet.listedBy(member).containsAll(fleet.alive());
+                        isListed &= fleet.instancesListedBy(member).containsAll(fleet.liveInstances());
                     }
                     return isListed;
                 });
@@ -99,31 +99,31 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void when_the_leader_is_killed_the_living_stay_and_the_dead_leave() throws Exception {
+    void only_dead_instances_expire_when_the_leader_is_killed() throws Exception {
         int leader = cluster.leader();
 
-        assertHolds("killed", (leader + 1) % 3, () -> cluster.kill(leader));
+        assertOnlyDeadInstanceExpires("killed", (leader + 1) % 3, () -> cluster.kill(leader));
     }
 
     @Test
-    void when_the_leader_is_cut_off_the_living_stay_and_the_dead_leave() throws Exception {
+    void only_dead_instances_expire_when_the_leader_is_paused() throws Exception {
         int leader = cluster.leader();
 
         try {
-            assertHolds("cut-off", (leader + 1) % 3, () -> cluster.pause(leader));
+            assertOnlyDeadInstanceExpires("cut-off", (leader + 1) % 3, () -> cluster.pause(leader));
         } finally {
             cluster.resume(leader);
         }
 
         cluster.awaitServing(leader);
-        awaitEverybodyListed();
-        assertThat(fleet.listedBy(leader)).doesNotContain("cut-off");
-        assertThat(fleet.vanished()).isEmpty();
+        awaitAllInstancesListed();
+        assertThat(fleet.instancesListedBy(leader)).doesNotContain("cut-off");
+        assertThat(fleet.violations()).isEmpty();
     }
 
     @Test
-    void when_one_member_after_the_other_restarts_the_living_stay_and_the_dead_leave() throws Exception {
-        assertHolds("restarted", 0, () -> {
+    void only_dead_instances_expire_during_a_rolling_restart() throws Exception {
+        assertOnlyDeadInstanceExpires("restarted", 0, () -> {
             for (int member = 0; member < cluster.size(); member++) {
                 cluster.stop(member);
                 cluster.start(member);
@@ -133,53 +133,53 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void a_member_that_was_away_keeps_those_alive_that_have_registered_again_meanwhile() throws Exception {
+    void resumed_member_accepts_heartbeats_for_an_instance_reregistered_during_its_pause() throws Exception {
         int leader = cluster.leader();
-        int away = (leader + 1) % 3;
+        int paused = (leader + 1) % 3;
         String instance = REST + "moved/instances/a";
-        assertThat(http(away)
+        assertThat(http(paused)
                         .send("PUT", instance, "{\"host\":\"h1\",\"ttlSeconds\":20}")
                         .status())
                 .isEqualTo(200);
-        cluster.pause(away);
+        cluster.pause(paused);
         try {
             assertThat(http(leader)
                             .send("PUT", instance, "{\"host\":\"h1\",\"ttlSeconds\":30}")
                             .status())
                     .isEqualTo(200);
         } finally {
-            cluster.resume(away);
+            cluster.resume(paused);
         }
 
-        assertThat(http(away).send("POST", instance + "/heartbeat").status()).isEqualTo(204);
+        assertThat(http(paused).send("POST", instance + "/heartbeat").status()).isEqualTo(204);
     }
 
     /**
      * Stops one instance's heartbeats, injects a fault 2 s later, and asserts that only that instance expires. A new
      * leader may restart its TTL once.
      */
-    private static void assertHolds(String dying, int witness, Fault fault) throws Exception {
+    private static void assertOnlyDeadInstanceExpires(String dying, int survivor, Fault fault) throws Exception {
         fleet.add(dying);
-        fleet.silence(dying);
+        fleet.stopHeartbeats(dying);
 
-        awaitSilentFor(2, dying, witness);
+        awaitSecondsSinceHeartbeat(2, dying, survivor);
 
-        CompletableFuture<Long> leftNanos = CompletableFuture.supplyAsync(() -> {
+        CompletableFuture<Long> expiredNanos = CompletableFuture.supplyAsync(() -> {
             Awaitility.await(dying + " expires")
                     .atMost(Duration.ofSeconds(30))
                     .pollInterval(Duration.ofMillis(50))
-                    .until(() -> fleet.hasLeft(dying));
+                    .until(() -> fleet.isUnlisted(dying));
             return System.nanoTime();
         });
-        fault.strike();
+        fault.inject();
 
-        cluster.awaitServing(witness);
+        cluster.awaitServing(survivor);
         long recovered = System.nanoTime();
-        assertThat(Duration.ofNanos(leftNanos.get() - recovered)).isLessThan(RegistryFleet.TTL.plus(GRACE));
-        assertThat(fleet.vanished()).isEmpty();
+        assertThat(Duration.ofNanos(expiredNanos.get() - recovered)).isLessThan(RegistryFleet.TTL.plus(GRACE));
+        assertThat(fleet.violations()).isEmpty();
     }
 
-    private static void awaitSilentFor(long seconds, String instance, int member) throws Exception {
+    private static void awaitSecondsSinceHeartbeat(long seconds, String instance, int member) throws Exception {
         try (Client client = cluster.client(member)) {
             long lease = client.getKVClient()
                     .get(bytes("@sys/registry/instances/public/DEFAULT_GROUP/orders/" + instance))
@@ -197,10 +197,10 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void who_registers_through_eureka_is_seen_by_a_watch_and_over_rest_at_the_same_revision() throws Exception {
+    void eureka_registration_has_the_same_revision_in_etcd_watches_and_the_native_api() throws Exception {
         BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
         try (Client client = cluster.client(0);
-                Events events = http(1).events("/registry/v1/events?service=billing")) {
+                EventStream events = http(1).openEventStream("/registry/v1/events?service=billing")) {
             client.getWatchClient()
                     .watch(
                             bytes("@sys/registry/instances/public/DEFAULT_GROUP/billing/"),
@@ -222,15 +222,15 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void a_name_is_data_at_every_door() throws Exception {
+    void special_characters_in_names_are_preserved_in_every_protocol() throws Exception {
         String name = "a/b\"<script>alert(1)</script>&%";
         String path = URLEncoder.encode(name, StandardCharsets.UTF_8);
-        try (Events events = http(1).events("/registry/v1/events?service=" + path)) {
+        try (EventStream events = http(1).openEventStream("/registry/v1/events?service=" + path)) {
             registerThroughEureka(0, name, name);
 
-            JsonNode told = events.next().json().get("instance");
-            assertThat(told.get("service").asText()).isEqualTo(name);
-            assertThat(told.get("id").asText()).isEqualTo(name);
+            JsonNode instance = events.next().json().get("instance");
+            assertThat(instance.get("service").asText()).isEqualTo(name);
+            assertThat(instance.get("id").asText()).isEqualTo(name);
         }
         JsonNode found = http(2).send("GET", REST + path + "?consistent").json();
         assertThat(found.get("instances").get(0).get("id").asText()).isEqualTo(name);
@@ -262,13 +262,13 @@ class RegistryFaultsTest {
                 .put("status", "UP")
                 .putObject("dataCenterInfo")
                 .put("name", "MyOwn");
-        Answer answer = http(member)
+        HttpResult response = http(member)
                 .send(
                         "POST",
                         APPS + URLEncoder.encode(app, StandardCharsets.UTF_8),
                         body.toString(),
                         "content-type",
                         "application/json");
-        assertThat(answer.status()).as(answer.body()).isEqualTo(204);
+        assertThat(response.status()).as(response.body()).isEqualTo(204);
     }
 }

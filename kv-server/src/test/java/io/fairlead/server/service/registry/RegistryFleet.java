@@ -2,7 +2,7 @@ package io.fairlead.server.service.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.ProcessCluster;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,55 +25,56 @@ import java.util.stream.IntStream;
 final class RegistryFleet implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(5);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long HEARTBEAT_MILLIS = 500;
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final String path;
     private final List<HttpTester> members;
-    private final Set<String> alive = ConcurrentHashMap.newKeySet();
-    private final Queue<String> vanished = new ConcurrentLinkedQueue<>();
+    private final Set<String> liveInstances = ConcurrentHashMap.newKeySet();
+    private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final ScheduledExecutorService clients = Executors.newScheduledThreadPool(12);
 
     RegistryFleet(ProcessCluster cluster, String service, int size) {
         this.path = "/registry/v1/services/" + service;
         this.members = IntStream.range(0, cluster.size())
-                .mapToObj(member -> new HttpTester(cluster.clientPort(member), PATIENCE))
+                .mapToObj(member -> new HttpTester(cluster.clientPort(member), TIMEOUT))
                 .toList();
-        IntStream.range(0, size).forEach(each -> add("i" + each));
+        IntStream.range(0, size).forEach(i -> add("i" + i));
     }
 
-    /** Registers an instance, which sends heartbeats until {@link #silence} is called. */
+    /** Registers an instance, which sends heartbeats until {@link #stopHeartbeats} is called. */
     void add(String id) {
-        AtomicInteger preferred = new AtomicInteger(alive.size());
-        Answer answer = ask(preferred, "PUT", id, "{\"host\":\"10.1.0.7\",\"ttlSeconds\":" + TTL.toSeconds() + "}");
-        if (answer.status() != 200) {
-            throw new IllegalStateException(answer.body());
+        AtomicInteger preferred = new AtomicInteger(liveInstances.size());
+        HttpResult response = sendWithFailover(
+                preferred, "PUT", id, "{\"host\":\"10.1.0.7\",\"ttlSeconds\":" + TTL.toSeconds() + "}");
+        if (response.status() != 200) {
+            throw new IllegalStateException(response.body());
         }
-        alive.add(id);
-        var unused = clients.schedule(() -> beat(id, preferred), HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+        liveInstances.add(id);
+        var unused = clients.schedule(() -> sendHeartbeat(id, preferred), HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void beat(String id, AtomicInteger preferred) {
-        if (alive.contains(id)) {
-            Answer answer = ask(preferred, "POST", id + "/heartbeat", "");
-            if (answer.status() == 404) {
-                vanished.add(id + " is not known any more");
+    private void sendHeartbeat(String id, AtomicInteger preferred) {
+        if (liveInstances.contains(id)) {
+            HttpResult response = sendWithFailover(preferred, "POST", id + "/heartbeat", "");
+            if (response.status() == 404) {
+                violations.add(id + " is not known any more");
             }
-            var unused = clients.schedule(() -> beat(id, preferred), HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = clients.schedule(() -> sendHeartbeat(id, preferred), HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     /**
      * Tries the members in turn until one responds without a server error. That member is tried first the next time.
      */
-    private Answer ask(AtomicInteger preferred, String method, String instance, String body) {
+    private HttpResult sendWithFailover(AtomicInteger preferred, String method, String instance, String body) {
         while (true) {
             HttpTester member = members.get(preferred.get() % members.size());
             try {
-                Answer answer = member.send(method, path + "/instances/" + instance, body);
-                if (answer.status() < 500) {
-                    return answer;
+                HttpResult response = member.send(method, path + "/instances/" + instance, body);
+                if (response.status() < 500) {
+                    return response;
                 }
             } catch (UncheckedIOException e) {
                 // The member is down or partitioned; try the next one.
@@ -83,51 +84,52 @@ final class RegistryFleet implements AutoCloseable {
     }
 
     /** Stops the heartbeats of an instance. */
-    void silence(String id) {
-        alive.remove(id);
+    void stopHeartbeats(String id) {
+        liveInstances.remove(id);
     }
 
     /** Starts polling every member for missing instances. All members must already list all instances. */
-    void watch() {
+    void startPolling() {
         for (HttpTester member : members) {
-            var unused = clients.scheduleWithFixedDelay(() -> look(member), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            var unused =
+                    clients.scheduleWithFixedDelay(() -> checkListing(member), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void look(HttpTester member) {
-        Set<String> expected = new HashSet<>(alive);
+    private void checkListing(HttpTester member) {
+        Set<String> expected = new HashSet<>(liveInstances);
         try {
-            Answer answer = member.send("GET", path);
-            if (answer.status() == 200) {
-                expected.removeAll(idsOf(answer));
-                expected.retainAll(alive); // Instances stopped during the request may have expired.
-                expected.forEach(id -> vanished.add(id + " is not listed: " + answer.body()));
+            HttpResult response = member.send("GET", path);
+            if (response.status() == 200) {
+                expected.removeAll(idsOf(response));
+                expected.retainAll(liveInstances); // Instances stopped during the request may have expired.
+                expected.forEach(id -> violations.add(id + " is not listed: " + response.body()));
             }
         } catch (UncheckedIOException e) {
             // An unreachable member does not count as missing instances.
         }
     }
 
-    private static Set<String> idsOf(Answer answer) {
+    private static Set<String> idsOf(HttpResult response) {
         Set<String> ids = new HashSet<>();
-        for (JsonNode instance : answer.json().get("instances")) {
+        for (JsonNode instance : response.json().get("instances")) {
             ids.add(instance.get("id").asText());
         }
         return ids;
     }
 
     /** Returns the IDs of the instances that a member lists. */
-    Set<String> listedBy(int member) {
-        Answer answer = members.get(member).send("GET", path);
-        return answer.status() == 200 ? idsOf(answer) : Set.of();
+    Set<String> instancesListedBy(int member) {
+        HttpResult response = members.get(member).send("GET", path);
+        return response.status() == 200 ? idsOf(response) : Set.of();
     }
 
     /** Returns whether any reachable member no longer lists the instance. */
-    boolean hasLeft(String id) {
+    boolean isUnlisted(String id) {
         return members.stream().anyMatch(member -> {
             try {
-                Answer answer = member.send("GET", path);
-                return answer.status() == 200 && !idsOf(answer).contains(id);
+                HttpResult response = member.send("GET", path);
+                return response.status() == 200 && !idsOf(response).contains(id);
             } catch (UncheckedIOException e) {
                 return false;
             }
@@ -135,13 +137,13 @@ final class RegistryFleet implements AutoCloseable {
     }
 
     /** Returns the IDs of the instances that still send heartbeats. */
-    Set<String> alive() {
-        return Set.copyOf(alive);
+    Set<String> liveInstances() {
+        return Set.copyOf(liveInstances);
     }
 
     /** Returns a description of each time that a member did not know a live instance. */
-    List<String> vanished() {
-        return List.copyOf(vanished);
+    List<String> violations() {
+        return List.copyOf(violations);
     }
 
     @Override

@@ -42,14 +42,14 @@ class RegistryLoadingTest {
 
     @BeforeEach
     void chooseMembers(EmbeddedKv kv) {
-        EmbeddedMember leader = AdapterSupport.leader(kv);
+        EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
         other = AdapterSupport.http(leader);
-        member = AdapterSupport.other(kv, leader);
+        member = AdapterSupport.otherRunningMember(kv, leader);
         replica = member.server().replica();
     }
 
     @AfterEach
-    void release() {
+    void unblockWatches() {
         released.complete(null);
     }
 
@@ -76,7 +76,7 @@ class RegistryLoadingTest {
         assertThatThrownBy(() -> join(registry.snapshot(
                         Caller.SERVER, InstanceKey.ofGroup(a.namespace(), a.group()), Freshness.LOCAL)))
                 .hasMessageContaining("still loading");
-        assertThatThrownBy(() -> join(registry.change(Caller.SERVER, a, "test", same -> same)))
+        assertThatThrownBy(() -> join(registry.change(Caller.SERVER, a, "test", instance -> instance)))
                 .hasMessageContaining("still loading");
         assertThat(AdapterSupport.http(member).send("GET", "/readyz").body())
                 .contains("[-]indexes_loaded failed: still loading the service registry");
@@ -92,7 +92,7 @@ class RegistryLoadingTest {
     }
 
     @Test
-    void a_cache_that_is_far_behind_is_loaded_again_and_then_follows_changes() {
+    void cache_that_is_far_behind_is_loaded_again_and_then_follows_changes() {
         RegistryCache cache = new RegistryCache(replica, Clock.systemUTC(), worker, selfPreservation, 5);
         AdapterSupport.eventually(() -> assertThat(cache.isLoading()).isFalse());
         long before = cache.latest().instances().count();
@@ -132,7 +132,10 @@ class RegistryLoadingTest {
     }
 
     private static List<String> ids(CompletionStage<RegistrySnapshot> snapshot) {
-        return join(snapshot).instances().map(one -> one.instance().id()).toList();
+        return join(snapshot)
+                .instances()
+                .map(registered -> registered.instance().id())
+                .toList();
     }
 
     private static <T> T join(CompletionStage<T> stage) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RegistrySnapshotTest {
     /** An instance as the server stores it, with a lease and three metadata entries. */
-    static RegisteredInstance typical(int service, int number) {
+    static RegisteredInstance typicalInstance(int service, int number) {
         String host = "10." + (number >> 16) + "." + ((number >> 8) & 255) + "." + (number & 255);
         String json = """
                 {"service":"service-%d","id":"%s:8080","host":"%s","port":8080,"zone":"eu-west-1a","ttlSeconds":30,
@@ -27,10 +27,10 @@ class RegistrySnapshotTest {
     }
 
     @Test
-    void a_million_typical_instances_fit_the_allowance_of_a_2_gib_heap() {
+    void million_typical_instances_fit_the_allowance_of_a_2_gib_heap() {
         RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(RegistrySnapshot.EMPTY);
         for (int i = 0; i < 100; i++) {
-            RegisteredInstance instance = typical(i / 20, 999_900 + i);
+            RegisteredInstance instance = typicalInstance(i / 20, 999_900 + i);
             builder.add(instance.instance().key(), instance);
         }
         long reportedBySerialCollector = 1911L << 20;
@@ -65,7 +65,7 @@ class RegistrySnapshotTest {
         "com.example.api.prod.fairlead, Prod//com.example.Api, Prod//com.example.Api",
         "api.prod.fairlead, PROD//api Prod//api, "
     })
-    void a_domain_name_belongs_to_the_most_literal_service(String name, String services, @Nullable String owner) {
+    void ambiguous_domain_name_resolves_to_the_most_exact_match(String name, String services, @Nullable String owner) {
         DomainNameIndex names = new DomainNameIndex(snapshotOf(List.of(services.split(" ", -1))));
 
         assertThat(names.owner(name))
@@ -76,7 +76,7 @@ class RegistrySnapshotTest {
     }
 
     @Test
-    void a_snapshot_finds_the_services_of_some_ranges_without_visiting_the_others() {
+    void snapshot_finds_the_services_of_some_ranges_without_visiting_the_others() {
         List<String> paths =
                 IntStream.range(0, 200).mapToObj(i -> "public//s" + i).toList();
         List<KeyRange> ranges = List.of(
@@ -99,7 +99,7 @@ class RegistrySnapshotTest {
         for (int batch = 0; batch < 100; batch++) {
             RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(snapshot);
             for (int change = 0; change < 5; change++) {
-                RegisteredInstance instance = typical(0, random.nextInt(12));
+                RegisteredInstance instance = typicalInstance(0, random.nextInt(12));
                 InstanceKey key = instance.instance().key();
                 assertThat(builder.remove(key, 1)).isEqualTo(expected.remove(key.id()));
                 if (batch < 99 && random.nextBoolean()) {
@@ -119,7 +119,7 @@ class RegistrySnapshotTest {
     }
 
     @Test
-    void an_instance_without_a_node_is_found_by_its_host_its_id_and_its_default_check_id() {
+    void instance_without_a_node_is_found_by_its_host_its_id_and_its_default_check_id() {
         Catalog catalog =
                 new Catalog(snapshotOf(List.of("public//a/1", "public//b/1", "public//b/2", "other//c/1")), List.of());
 
@@ -134,11 +134,11 @@ class RegistrySnapshotTest {
 
     @Test
     void instances_share_equal_metadata_and_zones() {
-        Instance one = typical(1, 7).instance();
-        Instance other = typical(2, 7).instance();
+        Instance first = typicalInstance(1, 7).instance();
+        Instance second = typicalInstance(2, 7).instance();
 
-        assertThat(one.metadata()).isSameAs(other.metadata());
-        assertThat(one.zone()).isSameAs(other.zone());
+        assertThat(first.metadata()).isSameAs(second.metadata());
+        assertThat(first.zone()).isSameAs(second.zone());
     }
 
     @Test

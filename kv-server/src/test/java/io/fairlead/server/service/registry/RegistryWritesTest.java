@@ -35,9 +35,9 @@ class RegistryWritesTest {
         client = new RegistryClient(kv.members().get(0));
     }
 
-    private long entriesOf(String method, String path, String body) {
+    private long countLogEntries(String method, String path, String body) {
         long before = appliedIndex();
-        client.ok(method, path, body);
+        client.sendExpectingOk(method, path, body);
         return appliedIndex() - before;
     }
 
@@ -53,23 +53,29 @@ class RegistryWritesTest {
                 .join();
     }
 
-    private long leases() {
-        return client.ok("POST", "/v3/lease/leases", "{}").json().path("leases").size();
+    private long countLeases() {
+        return client.sendExpectingOk("POST", "/v3/lease/leases", "{}")
+                .json()
+                .path("leases")
+                .size();
     }
 
     @Test
     void register_change_and_deregister_are_one_entry_each_and_leave_no_lease() {
         String instance = "single/instances/a";
-        long leases = leases();
+        long leases = countLeases();
 
-        assertThat(entriesOf("PUT", instance, "{'host':'h','ttlSeconds':600}")).isEqualTo(1);
-        assertThat(entriesOf("PUT", instance, "{'host':'h','ttlSeconds':900}")).isEqualTo(1);
-        assertThat(entriesOf("PUT", instance, "{'host':'i','ttlSeconds':900}")).isEqualTo(1);
-        assertThat(entriesOf("PATCH", instance, "{'weight':3}")).isEqualTo(1);
-        client.ok("POST", instance + "/heartbeat", "{'connections':4}");
-        assertThat(entriesOf("DELETE", instance, "")).isEqualTo(1);
+        assertThat(countLogEntries("PUT", instance, "{'host':'h','ttlSeconds':600}"))
+                .isEqualTo(1);
+        assertThat(countLogEntries("PUT", instance, "{'host':'h','ttlSeconds':900}"))
+                .isEqualTo(1);
+        assertThat(countLogEntries("PUT", instance, "{'host':'i','ttlSeconds':900}"))
+                .isEqualTo(1);
+        assertThat(countLogEntries("PATCH", instance, "{'weight':3}")).isEqualTo(1);
+        client.sendExpectingOk("POST", instance + "/heartbeat", "{'connections':4}");
+        assertThat(countLogEntries("DELETE", instance, "")).isEqualTo(1);
 
-        assertThat(leases()).isEqualTo(leases);
+        assertThat(countLeases()).isEqualTo(leases);
         assertThat(client.countKeys("@sys/registry/loads/public/DEFAULT_GROUP/single/"))
                 .isZero();
         assertThat(client.countKeys("@sys/registry/overrides/public/DEFAULT_GROUP/single/"))
@@ -77,36 +83,37 @@ class RegistryWritesTest {
     }
 
     @Test
-    void an_unchanged_request_writes_nothing_through_any_api() {
+    void unchanged_request_writes_nothing_through_any_api() {
         List<List<String>> requests = List.of(
                 List.of("PUT", "same/instances/a", "{'host':'h','ttlSeconds':600,'metadata':{'a':'b'}}"),
                 List.of("PUT", "same/instances/b", "{'host':'h','ttlSeconds':0}"),
                 List.of("PATCH", "same/instances/a", "{'weight':2,'zone':'','metadata':{'a':null}}"),
                 List.of("POST", "same/instances/a/drain", ""),
-                List.of("POST", "/eureka/apps/SAME", RegistryClient.eureka("SAME", "e")),
-                List.of("PUT", "/v1/agent/service/register", RegistryClient.consul("same", "'TTL':'10m'")),
+                List.of("POST", "/eureka/apps/SAME", RegistryClient.eurekaRegistration("SAME", "e")),
+                List.of("PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("same", "'TTL':'10m'")),
                 List.of("PUT", "/v1/agent/check/pass/service:same", ""),
                 List.of(
                         "POST",
                         "/nacos/v1/ns/instance?serviceName=same&ip=192.0.2.1&port=80"
                                 + "&metadata=preserved.heart.beat.timeout=3600000,preserved.ip.delete.timeout=3600000",
                         ""));
-        requests.forEach(request -> assertThat(entriesOf(request.get(0), request.get(1), request.get(2)))
+        requests.forEach(request -> assertThat(countLogEntries(request.get(0), request.get(1), request.get(2)))
                 .as("first %s", request)
                 .isEqualTo(1));
 
-        requests.forEach(request -> assertThat(entriesOf(request.get(0), request.get(1), request.get(2)))
+        requests.forEach(request -> assertThat(countLogEntries(request.get(0), request.get(1), request.get(2)))
                 .as("second %s", request)
                 .isZero());
     }
 
     @Test
-    void an_unchanged_registration_counts_as_a_heartbeat() {
+    void unchanged_registration_counts_as_a_heartbeat() {
         String instance = "again/instances/a";
         String body = "{'host':'h','ttlSeconds':3600}";
-        JsonNode registered = client.ok("PUT", instance, body).json();
+        JsonNode registered = client.sendExpectingOk("PUT", instance, body).json();
 
-        InstanceLease.find(client.http, "again", "a").assertRenewedBy(() -> client.ok("PUT", instance, body));
+        InstanceLease.find(client.http, "again", "a")
+                .assertRenewedBy(() -> client.sendExpectingOk("PUT", instance, body));
 
         assertThat(client.get(instance).get("revision").asLong())
                 .isEqualTo(registered.get("revision").asLong());
@@ -114,18 +121,19 @@ class RegistryWritesTest {
 
     @Test
     void concurrent_changes_of_one_instance_all_succeed_and_none_is_lost() {
-        client.ok("PUT", "/v1/agent/service/register", RegistryClient.consul("busy", ""));
+        client.sendExpectingOk("PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("busy", ""));
         ExecutorService threads = Executors.newFixedThreadPool(80);
         try {
             IntStream.range(0, 160)
                     .mapToObj(i -> CompletableFuture.runAsync(
-                            () -> client.ok("PATCH", "busy/instances/busy", "{'metadata':{'k" + i + "':'v'}}"),
+                            () -> client.sendExpectingOk(
+                                    "PATCH", "busy/instances/busy", "{'metadata':{'k" + i + "':'v'}}"),
                             threads))
                     .toList()
                     .forEach(CompletableFuture::join);
             IntStream.range(0, 6)
                     .mapToObj(i -> CompletableFuture.runAsync(
-                            () -> client.ok(
+                            () -> client.sendExpectingOk(
                                     "PUT",
                                     "/v1/agent/check/register",
                                     "{'Name':'c" + i + "','ServiceID':'busy','TTL':'1h'}"),
@@ -141,61 +149,65 @@ class RegistryWritesTest {
     }
 
     @Test
-    void a_failure_report_after_the_ttl_has_passed_does_not_make_a_check_pass() {
-        client.ok("PUT", "/v1/agent/service/register", RegistryClient.consul("late", "'TTL':'10m'"));
+    void failure_report_after_the_ttl_has_passed_does_not_make_a_check_pass() {
+        client.sendExpectingOk(
+                "PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("late", "'TTL':'10m'"));
 
-        client.ok("PUT", "/v1/agent/check/fail/service:late");
+        client.sendExpectingOk("PUT", "/v1/agent/check/fail/service:late");
 
-        assertThat(client.passing("late")).isZero();
+        assertThat(client.countPassing("late")).isZero();
     }
 
     @Test
-    void a_full_store_records_health_drains_and_deregisters_but_takes_no_new_instance() {
-        client.ok("PUT", "full/instances/a", "{'host':'h','ttlSeconds':600}");
-        client.ok("PUT", "/v1/agent/service/register", RegistryClient.consul("dying", "'TTL':'2s','Status':'passing'"));
-        alarm(AlarmRequest.AlarmAction.ACTIVATE);
+    void full_store_accepts_health_updates_drains_and_deregistrations_but_no_new_instances() {
+        client.sendExpectingOk("PUT", "full/instances/a", "{'host':'h','ttlSeconds':600}");
+        client.sendExpectingOk(
+                "PUT",
+                "/v1/agent/service/register",
+                RegistryClient.consulRegistration("dying", "'TTL':'2s','Status':'passing'"));
+        setNoSpaceAlarm(AlarmRequest.AlarmAction.ACTIVATE);
         try {
             assertThat(client.send("PUT", "full/instances/b", "{'host':'h'}").status())
                     .isEqualTo(507);
             assertThat(client.send("PATCH", "full/instances/a", "{'metadata':{'more':'data'}}")
                             .status())
                     .isEqualTo(507);
-            client.ok("PUT", "full/instances/a", "{'host':'i','ttlSeconds':600}");
-            client.ok("POST", "full/instances/a/heartbeat", "{'connections':7}");
-            client.ok("POST", "full/instances/a/drain");
-            client.ok("DELETE", "full/instances/a");
-            assertThat(client.has("full/instances/a")).isFalse();
+            client.sendExpectingOk("PUT", "full/instances/a", "{'host':'i','ttlSeconds':600}");
+            client.sendExpectingOk("POST", "full/instances/a/heartbeat", "{'connections':7}");
+            client.sendExpectingOk("POST", "full/instances/a/drain");
+            client.sendExpectingOk("DELETE", "full/instances/a");
+            assertThat(client.hasInstance("full/instances/a")).isFalse();
 
-            eventually(() -> assertThat(client.passing("dying")).isZero());
+            eventually(() -> assertThat(client.countPassing("dying")).isZero());
             // Retry, because the short TTL can expire again between the two requests.
             eventually(() -> {
-                client.ok("PUT", "/v1/agent/check/pass/service:dying");
-                assertThat(client.passing("dying")).isEqualTo(1);
+                client.sendExpectingOk("PUT", "/v1/agent/check/pass/service:dying");
+                assertThat(client.countPassing("dying")).isEqualTo(1);
             });
-            client.ok("DELETE", "dying/instances/dying");
+            client.sendExpectingOk("DELETE", "dying/instances/dying");
         } finally {
-            alarm(AlarmRequest.AlarmAction.DEACTIVATE);
+            setNoSpaceAlarm(AlarmRequest.AlarmAction.DEACTIVATE);
         }
     }
 
     @Test
-    void a_full_store_removes_the_znode_of_a_deregistered_instance_while_others_cannot_be_created() {
+    void full_store_removes_the_znode_of_a_deregistered_instance_while_others_cannot_be_created() {
         String znode = TreePaths.NODES + "/services/nodes/leaving";
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             client = new RegistryClient(kv.members().get(0));
-            client.ok("PUT", "nodes/instances/leaving", "{'host':'h','ttlSeconds':0}");
-            client.ok("PUT", "waiting/instances/a", "{'host':'h','ttlSeconds':0,'status':'STARTING'}");
+            client.sendExpectingOk("PUT", "nodes/instances/leaving", "{'host':'h','ttlSeconds':0}");
+            client.sendExpectingOk("PUT", "waiting/instances/a", "{'host':'h','ttlSeconds':0,'status':'STARTING'}");
             eventually(() -> assertThat(client.countKeys(znode)).isEqualTo(1));
-            alarm(AlarmRequest.AlarmAction.ACTIVATE);
-            client.ok("PUT", "waiting/instances/a", "{'host':'h','ttlSeconds':0}");
+            setNoSpaceAlarm(AlarmRequest.AlarmAction.ACTIVATE);
+            client.sendExpectingOk("PUT", "waiting/instances/a", "{'host':'h','ttlSeconds':0}");
 
-            client.ok("DELETE", "nodes/instances/leaving");
+            client.sendExpectingOk("DELETE", "nodes/instances/leaving");
 
             eventually(() -> assertThat(client.countKeys(znode)).isZero());
         }
     }
 
-    private void alarm(AlarmRequest.AlarmAction action) {
+    private void setNoSpaceAlarm(AlarmRequest.AlarmAction action) {
         AlarmRequest request = AlarmRequest.newBuilder()
                 .setAction(action)
                 .setAlarm(AlarmType.NOSPACE)
@@ -210,14 +222,14 @@ class RegistryWritesTest {
 
     @Test
     void events_since_a_time_start_at_the_oldest_history_that_is_kept() {
-        client.ok("PUT", "compacted/instances/old", "{'host':'h','ttlSeconds':0}");
-        long kept = client.ok("PUT", "compacted/instances/new", "{'host':'h','ttlSeconds':0}")
+        client.sendExpectingOk("PUT", "compacted/instances/old", "{'host':'h','ttlSeconds':0}");
+        long kept = client.sendExpectingOk("PUT", "compacted/instances/new", "{'host':'h','ttlSeconds':0}")
                 .json()
                 .get("revision")
                 .asLong();
-        client.ok("POST", "/v3/kv/compaction", "{'revision':" + kept + "}");
+        client.sendExpectingOk("POST", "/v3/kv/compaction", "{'revision':" + kept + "}");
 
-        JsonNode events = client.ok("GET", "/registry/v1/events?service=compacted&from=1h")
+        JsonNode events = client.sendExpectingOk("GET", "/registry/v1/events?service=compacted&from=1h")
                 .json();
 
         assertThat(events.findValuesAsText("id")).containsExactly("new");
@@ -227,7 +239,7 @@ class RegistryWritesTest {
     }
 
     @Test
-    void a_consistent_read_is_answered_while_the_cache_catches_up_from_disk() {
+    void consistent_read_is_answered_while_the_cache_catches_up_from_disk() {
         // One revision of more than 16 MiB does not fit into the watchers' memory.
         TxnRequest.Builder rewrite = TxnRequest.newBuilder();
         for (int i = 0; i < 17; i++) {
@@ -248,7 +260,7 @@ class RegistryWritesTest {
                     .write(Caller.SERVER, KvCommand.Kind.TXN, rewrite.build())
                     .toCompletableFuture();
             do {
-                client.ok("GET", "any?consistent");
+                client.sendExpectingOk("GET", "any?consistent");
             } while (!written.isDone());
         }
     }

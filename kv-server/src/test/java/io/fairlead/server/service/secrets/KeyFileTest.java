@@ -50,7 +50,7 @@ class KeyFileTest {
     }
 
     @Test
-    void a_rotation_keeps_old_values_readable_until_the_old_key_is_removed() throws IOException {
+    void rotation_keeps_old_values_readable_until_the_old_key_is_removed() throws IOException {
         KeyFile file = open("old-key");
         assertThat(file.keys()).isSameAs(file.keys());
 
@@ -75,7 +75,7 @@ class KeyFileTest {
     }
 
     @Test
-    void the_keys_stay_while_the_file_is_empty_or_missing() throws IOException {
+    void keys_stay_while_the_file_is_empty_or_missing() throws IOException {
         KeyFile file = open("old-key");
         KeyRing keys = file.keys();
 
@@ -86,7 +86,7 @@ class KeyFileTest {
     }
 
     @Test
-    void a_value_that_is_copied_to_another_section_is_not_decrypted() throws IOException {
+    void value_encrypted_with_another_sections_key_is_not_decrypted() throws IOException {
         KeyRing keys = open("shared\n[public/*/orders*]\nold-key\n").keys();
 
         assertThat(keys.decrypt(ORDERS, FROM_SPRING)).contains("s3cret");
@@ -106,7 +106,7 @@ class KeyFileTest {
         "hidden|[prod], a section has no key",
         "[*hidden]|key, a heading"
     })
-    void an_unusable_file_is_refused_without_quoting_it(String lines, String reason) {
+    void unusable_file_is_refused_without_quoting_it(String lines, String reason) {
         assertThatThrownBy(() -> open(lines.replace('|', '\n')))
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("hidden");

@@ -48,31 +48,31 @@ public final class MicrometerMetrics implements Metrics {
 
     @Override
     public Recorder open(long groupId, ToLongFunction<Metric> gauges) {
-        return new Group(registry, tags.and("group", Long.toString(groupId)), gauges);
+        return new GroupRecorder(registry, tags.and("group", Long.toString(groupId)), gauges);
     }
 
-    private static String nameOf(Metric metric) {
+    private static String meterName(Metric metric) {
         return "fairlead.raft." + metric.name('.');
     }
 
-    private static final class Group implements Recorder {
+    private static final class GroupRecorder implements Recorder {
         private final MeterRegistry registry;
         private final List<Gauge> gauges;
         private final Map<Metric, Counter> counters = new EnumMap<>(Metric.class);
         private final Map<Metric, Timer> timers = new EnumMap<>(Metric.class);
         private final Map<Metric, DistributionSummary> summaries = new EnumMap<>(Metric.class);
 
-        Group(MeterRegistry registry, Tags tags, ToLongFunction<Metric> values) {
+        GroupRecorder(MeterRegistry registry, Tags tags, ToLongFunction<Metric> values) {
             this.registry = registry;
             this.gauges = List.of(Metric.values()).stream()
                     .filter(metric -> metric.kind() == Metric.Kind.GAUGE)
-                    .map(metric -> gauge(metric, tags, values))
+                    .map(metric -> registerGauge(metric, tags, values))
                     .toList();
             for (Metric metric : Metric.values()) {
                 if (metric.kind() == Metric.Kind.COUNTER) {
                     counters.put(
                             metric,
-                            Counter.builder(nameOf(metric))
+                            Counter.builder(meterName(metric))
                                     .tags(tags)
                                     .description(metric.help())
                                     .baseUnit(metric.unit() == Metric.Unit.BYTES ? "bytes" : null)
@@ -80,14 +80,14 @@ public final class MicrometerMetrics implements Metrics {
                 } else if (metric.kind() == Metric.Kind.DISTRIBUTION && metric.unit() == Metric.Unit.NANOSECONDS) {
                     timers.put(
                             metric,
-                            Timer.builder(nameOf(metric))
+                            Timer.builder(meterName(metric))
                                     .tags(tags)
                                     .description(metric.help())
                                     .register(registry));
                 } else if (metric.kind() == Metric.Kind.DISTRIBUTION) {
                     summaries.put(
                             metric,
-                            DistributionSummary.builder(nameOf(metric))
+                            DistributionSummary.builder(meterName(metric))
                                     .tags(tags)
                                     .description(metric.help())
                                     .register(registry));
@@ -95,10 +95,10 @@ public final class MicrometerMetrics implements Metrics {
             }
         }
 
-        private Gauge gauge(Metric metric, Tags tags, ToLongFunction<Metric> values) {
+        private Gauge registerGauge(Metric metric, Tags tags, ToLongFunction<Metric> values) {
             boolean isTime = metric.unit() == Metric.Unit.NANOSECONDS;
             double unit = isTime ? NANOS_PER_SECOND : 1;
-            return Gauge.builder(nameOf(metric), () -> values.applyAsLong(metric) / unit)
+            return Gauge.builder(meterName(metric), () -> values.applyAsLong(metric) / unit)
                     .tags(tags)
                     .description(metric.help())
                     .baseUnit(isTime ? "seconds" : null)

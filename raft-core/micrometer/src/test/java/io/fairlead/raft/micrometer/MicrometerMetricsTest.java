@@ -29,7 +29,7 @@ class MicrometerMetricsTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     /** A state machine that counts the commands it applies. */
-    private static final class Count implements StateMachine<Long> {
+    private static final class CountingStateMachine implements StateMachine<Long> {
         private long applied;
 
         @Override
@@ -47,7 +47,7 @@ class MicrometerMetricsTest {
     }
 
     /** A transport that drops all messages. */
-    private static final class Nobody implements Transport {
+    private static final class NoOpTransport implements Transport {
         @Override
         public void start(Receiver receiver) {}
 
@@ -65,7 +65,7 @@ class MicrometerMetricsTest {
     }
 
     @Test
-    void a_running_group_is_seen_until_it_stops(@TempDir Path directory) throws Exception {
+    void group_metrics_are_published_until_the_group_stops(@TempDir Path directory) throws Exception {
         Counter applied;
         Timer syncs;
         try (RaftNode node = RaftNode.builder()
@@ -75,10 +75,10 @@ class MicrometerMetricsTest {
                 .clusterId(1)
                 .memberId(1)
                 .dataDirectory(directory)
-                .transport(new Nobody())
+                .transport(new NoOpTransport())
                 .metrics(new MicrometerMetrics(registry, Tag.of("member", "n1")))
                 .build()) {
-            RaftGroup<Long> group = node.openGroup(Membership.at("here"), new Count());
+            RaftGroup<Long> group = node.openGroup(Membership.at("here"), new CountingStateMachine());
             node.start();
             group.propose(ByteBuffer.allocate(8)).toCompletableFuture().get(60, TimeUnit.SECONDS);
 

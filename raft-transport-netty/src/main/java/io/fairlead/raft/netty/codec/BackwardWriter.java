@@ -17,7 +17,7 @@ final class BackwardWriter {
     static final int BYTES = 2;
     static final int FIXED32 = 5;
 
-    private static final int LONGEST_VARINT = 10;
+    private static final int MAX_VARINT_BYTES = 10;
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -44,46 +44,46 @@ final class BackwardWriter {
     }
 
     /** Writes an unsigned (or a never negative) number, unless it is 0. */
-    void varint(int field, long value) {
+    void writeVarint(int field, long value) {
         if (value != 0) {
-            rawVarint(value);
-            tag(field, VARINT);
+            writeRawVarint(value);
+            writeTag(field, VARINT);
         }
     }
 
     /** Writes a number that may be negative in zigzag form, unless it is 0. */
-    void zigzag(int field, long value) {
-        varint(field, (value << 1) ^ (value >> 63));
+    void writeZigzag(int field, long value) {
+        writeVarint(field, (value << 1) ^ (value >> 63));
     }
 
-    void bool(int field, boolean value) {
-        varint(field, value ? 1 : 0);
+    void writeBool(int field, boolean value) {
+        writeVarint(field, value ? 1 : 0);
     }
 
-    void fixed64(int field, long value) {
+    void writeFixed64(int field, long value) {
         if (value != 0) {
-            room(Long.BYTES);
+            ensureCapacity(Long.BYTES);
             position -= Long.BYTES;
             LONG.set(array, position, value);
-            tag(field, FIXED64);
+            writeTag(field, FIXED64);
         }
     }
 
-    void fixed32(int field, int value) {
+    void writeFixed32(int field, int value) {
         if (value != 0) {
-            room(Integer.BYTES);
+            ensureCapacity(Integer.BYTES);
             position -= Integer.BYTES;
             INT.set(array, position, value);
-            tag(field, FIXED32);
+            writeTag(field, FIXED32);
         }
     }
 
-    void bytes(int field, byte[] value) {
+    void writeBytes(int field, byte[] value) {
         if (value.length > 0) {
-            room(value.length);
+            ensureCapacity(value.length);
             position -= value.length;
             System.arraycopy(value, 0, array, position, value.length);
-            lengthAndTag(field, value.length);
+            writeLengthAndTag(field, value.length);
         }
     }
 
@@ -91,14 +91,14 @@ final class BackwardWriter {
      * Writes the tag and length of a bytes field. Its contents were either just written, or will be appended at the end
      * of the frame.
      */
-    void lengthAndTag(int field, int length) {
-        rawVarint(length);
-        tag(field, BYTES);
+    void writeLengthAndTag(int field, int length) {
+        writeRawVarint(length);
+        writeTag(field, BYTES);
     }
 
-    void rawVarint(long value) {
+    void writeRawVarint(long value) {
         int size = (63 - Long.numberOfLeadingZeros(value | 1)) / 7 + 1;
-        room(LONGEST_VARINT);
+        ensureCapacity(MAX_VARINT_BYTES);
         position -= size;
         int at = position;
         long rest = value;
@@ -109,11 +109,11 @@ final class BackwardWriter {
         array[at] = (byte) rest;
     }
 
-    private void tag(int field, int wireType) {
-        rawVarint((field << 3) | wireType);
+    private void writeTag(int field, int wireType) {
+        writeRawVarint((field << 3) | wireType);
     }
 
-    private void room(int bytes) {
+    private void ensureCapacity(int bytes) {
         if (position < bytes) {
             int length = length();
             byte[] larger = new byte[Math.max(array.length * 2, Math.addExact(length, bytes))];

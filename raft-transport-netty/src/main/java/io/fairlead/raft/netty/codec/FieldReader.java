@@ -6,17 +6,17 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Parses one protobuf message from a range of an array, according to a {@link Shape}. It stores the value of each
+ * Parses one protobuf message from a range of an array, according to a {@link Schema}. It stores the value of each
  * numeric field, and the offset and length of each bytes field. Unknown fields are skipped, and absent fields read as
  * 0.
  */
 final class FieldReader {
     /** The expected wire type of each known field of a message. */
-    static final class Shape {
+    static final class Schema {
         private final int[] wireTypes;
 
         /** Creates a schema from the wire types of fields 1, 2 and so on. */
-        Shape(int... wireTypes) {
+        Schema(int... wireTypes) {
             this.wireTypes = wireTypes;
         }
     }
@@ -38,23 +38,23 @@ final class FieldReader {
      * @return the number of the last known bytes field that was read, or 0 if there was none
      * @throws MalformedFrameException if the bytes are not valid protobuf, or a field has an unexpected wire type
      */
-    int read(byte[] array, int from, int to, Shape shape) {
+    int read(byte[] array, int from, int to, Schema schema) {
         this.array = array;
         this.from = from;
         this.position = from;
         this.limit = to;
-        int known = shape.wireTypes.length;
+        int known = schema.wireTypes.length;
         Arrays.fill(values, 0, known + 1, 0);
         int lastBytes = 0;
         while (position < limit) {
-            long tag = varint();
+            long tag = readVarint();
             int wireType = (int) (tag & 7);
             long field = tag >>> 3;
             if (field == 0 || tag >>> 32 != 0) {
                 throw new MalformedFrameException("field tag " + tag + " is invalid");
             }
             int slot = field <= known ? (int) field : 0;
-            if (slot != 0 && wireType != shape.wireTypes[slot - 1]) {
+            if (slot != 0 && wireType != schema.wireTypes[slot - 1]) {
                 throw new MalformedFrameException("field " + field + " has wire type " + wireType);
             }
             if (wireType == BackwardWriter.BYTES && slot != 0) {
@@ -67,7 +67,7 @@ final class FieldReader {
 
     private void readValue(int slot, int wireType) {
         switch (wireType) {
-            case BackwardWriter.VARINT -> values[slot] = varint();
+            case BackwardWriter.VARINT -> values[slot] = readVarint();
             case BackwardWriter.FIXED64 -> {
                 advance(Long.BYTES);
                 values[slot] = (long) LONG.get(array, position - Long.BYTES);
@@ -77,7 +77,7 @@ final class FieldReader {
                 values[slot] = (int) INT.get(array, position - Integer.BYTES);
             }
             case BackwardWriter.BYTES -> {
-                long length = varint();
+                long length = readVarint();
                 starts[slot] = position;
                 advance(length);
                 values[slot] = length;
@@ -87,21 +87,21 @@ final class FieldReader {
     }
 
     /** Returns the value of a numeric field. */
-    long number(int field) {
+    long getLong(int field) {
         return values[field];
     }
 
     /** Returns the value of a zigzag-encoded field. */
-    long zigzag(int field) {
+    long getZigzag(int field) {
         return (values[field] >>> 1) ^ -(values[field] & 1);
     }
 
-    boolean bool(int field) {
+    boolean getBool(int field) {
         return values[field] != 0;
     }
 
     /** Returns the value of a field that must be a non-negative {@code int}. */
-    int count(int field) {
+    int getNonNegativeInt(int field) {
         long value = values[field];
         if (value < 0 || value > Integer.MAX_VALUE) {
             throw new MalformedFrameException("field " + field + " is " + value + ", must be a positive int");
@@ -109,13 +109,13 @@ final class FieldReader {
         return (int) value;
     }
 
-    /** Returns the offset of a bytes field. The result is undefined if the field's {@link #length} is 0. */
-    int start(int field) {
+    /** Returns the offset of a bytes field. The result is undefined if the field's {@link #fieldLength} is 0. */
+    int fieldOffset(int field) {
         return starts[field];
     }
 
     /** Returns the length of a bytes field. */
-    int length(int field) {
+    int fieldLength(int field) {
         return (int) values[field];
     }
 
@@ -131,26 +131,26 @@ final class FieldReader {
      *
      * @throws MalformedFrameException if there are more than {@code maxCount} occurrences
      */
-    int[] repeated(int field, int most) {
-        int[] places = new int[16];
+    int[] readRepeatedRanges(int field, int maxCount) {
+        int[] ranges = new int[16];
         int used = 0;
         position = from;
         while (position < limit) {
-            long tag = varint();
+            long tag = readVarint();
             readValue(0, (int) (tag & 7));
             if (tag >>> 3 == field) {
-                if (used == 2 * most) {
-                    throw new MalformedFrameException("field " + field + " occurs more than " + most + " times");
+                if (used == 2 * maxCount) {
+                    throw new MalformedFrameException("field " + field + " occurs more than " + maxCount + " times");
                 }
-                places = used == places.length ? Arrays.copyOf(places, 2 * used) : places;
-                places[used++] = starts[0];
-                places[used++] = (int) values[0];
+                ranges = used == ranges.length ? Arrays.copyOf(ranges, 2 * used) : ranges;
+                ranges[used++] = starts[0];
+                ranges[used++] = (int) values[0];
             }
         }
-        return Arrays.copyOf(places, used);
+        return Arrays.copyOf(ranges, used);
     }
 
-    private long varint() {
+    private long readVarint() {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
             if (position == limit) {
@@ -166,9 +166,9 @@ final class FieldReader {
     }
 
     /** Reads a packed repeated field of varints. */
-    long[] packed(int field) {
+    long[] readPackedVarints(int field) {
         int from = starts[field];
-        int to = from + length(field);
+        int to = from + fieldLength(field);
         int count = 0;
         for (int i = from; i < to; i++) {
             count += array[i] >= 0 ? 1 : 0;
@@ -180,7 +180,7 @@ final class FieldReader {
         position = from;
         limit = to;
         for (int i = 0; i < count; i++) {
-            numbers[i] = varint();
+            numbers[i] = readVarint();
         }
         return numbers;
     }

@@ -22,11 +22,11 @@ public final class FrameAssembler {
     private static final int BORROWED_BYTES = 192;
 
     private final Frame frame = new Frame();
-    private final byte[] small = new byte[BORROWED_BYTES];
+    private final byte[] reusedBody = new byte[BORROWED_BYTES];
     private final byte[] header = new byte[Integer.BYTES + Wire.HEADER_BYTES];
     private int headerBytes = header.length;
     private int headerFilled;
-    private byte[] body = small;
+    private byte[] body = reusedBody;
     private int bodyBytes = -1;
     private int bodyFilled;
     private int maxFrameBytes;
@@ -37,7 +37,7 @@ public final class FrameAssembler {
     }
 
     /** Sets the maximum body size for subsequent frames. */
-    public void maxFrameBytes(int maxFrameBytes) {
+    public void setMaxFrameBytes(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }
 
@@ -55,9 +55,9 @@ public final class FrameAssembler {
             in.readBytes(body, bodyFilled, part);
             bodyFilled += part;
             if (bodyFilled == bodyBytes) {
-                boolean borrowed = body == small;
+                boolean borrowed = body == reusedBody;
                 frame.set(body, 0, bodyBytes, crc(), borrowed);
-                body = small;
+                body = reusedBody;
                 bodyBytes = -1;
                 headerFilled = 0;
                 headerBytes = Wire.HEADER_BYTES;
@@ -87,7 +87,7 @@ public final class FrameAssembler {
                     "invalid frame size: " + bytes + " bytes; 1 to " + maxFrameBytes + " are allowed",
                     bytes > maxFrameBytes);
         }
-        body = length <= BORROWED_BYTES ? small : new byte[length];
+        body = length <= BORROWED_BYTES ? reusedBody : new byte[length];
         bodyBytes = length;
         bodyFilled = 0;
         return true;

@@ -34,7 +34,7 @@ import io.fairlead.raft.message.SnapshotChunk;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.message.TimeoutNow;
-import io.fairlead.raft.netty.codec.FieldReader.Shape;
+import io.fairlead.raft.netty.codec.FieldReader.Schema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,45 +54,45 @@ public final class MessageDecoder {
     private static final Refusal[] REFUSALS = Refusal.values();
     private static final Standing[] STANDINGS = Standing.values();
     private static final InstallSnapshotReply.Status[] STATUSES = InstallSnapshotReply.Status.values();
-    private static final Shape SNAPSHOT_META = new Shape(FIXED64, VARINT, VARINT, BYTES, VARINT, VARINT, FIXED32);
-    private static final Shape FRAME;
-    private static final Shape BUNDLE_PART = new Shape(VARINT, BYTES, BYTES);
-    private static final Shape[] SHAPES = new Shape[Wire.FRAME_FIELDS + 1];
+    private static final Schema SNAPSHOT_META = new Schema(FIXED64, VARINT, VARINT, BYTES, VARINT, VARINT, FIXED32);
+    private static final Schema FRAME;
+    private static final Schema BUNDLE_PART = new Schema(VARINT, BYTES, BYTES);
+    private static final Schema[] SCHEMAS = new Schema[Wire.FRAME_FIELDS + 1];
 
     static {
         int[] frame = new int[Wire.FRAME_FIELDS];
         java.util.Arrays.fill(frame, BYTES);
         frame[Wire.GROUP - 1] = VARINT;
-        FRAME = new Shape(frame);
-        SHAPES[Wire.APPEND_ENTRIES] = new Shape(VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, BYTES);
-        SHAPES[Wire.APPEND_ENTRIES_REPLY] =
-                new Shape(VARINT, VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, VARINT);
-        SHAPES[Wire.HEARTBEAT] = new Shape(VARINT, VARINT, VARINT, FIXED64, FIXED64);
-        SHAPES[Wire.HEARTBEAT_REPLY] = new Shape(VARINT, VARINT, FIXED64, VARINT, VARINT, VARINT);
-        SHAPES[Wire.HEARTBEAT_BUNDLE] = new Shape(FIXED64, BYTES, VARINT);
-        SHAPES[Wire.REQUEST_PRE_VOTE] = new Shape(VARINT, VARINT, VARINT);
-        SHAPES[Wire.REQUEST_PRE_VOTE_REPLY] = new Shape(VARINT, VARINT, VARINT);
-        SHAPES[Wire.REQUEST_VOTE] = new Shape(VARINT, VARINT, VARINT, VARINT);
-        SHAPES[Wire.REQUEST_VOTE_REPLY] = new Shape(VARINT, VARINT, VARINT);
-        SHAPES[Wire.READ_INDEX_REQUEST] = new Shape(VARINT);
-        SHAPES[Wire.READ_INDEX_REPLY] = new Shape(VARINT, VARINT, VARINT);
-        SHAPES[Wire.FORWARD_PROPOSALS] = new Shape(VARINT, FIXED64, VARINT, VARINT, BYTES);
-        SHAPES[Wire.FORWARD_PROPOSALS_REPLY] = new Shape(FIXED64, BYTES, VARINT);
-        SHAPES[Wire.TIMEOUT_NOW] = new Shape(VARINT);
-        SHAPES[Wire.INSTALL_SNAPSHOT] = new Shape(VARINT, BYTES);
-        SHAPES[Wire.INSTALL_SNAPSHOT_REPLY] = new Shape(VARINT, FIXED64, VARINT, VARINT);
-        SHAPES[Wire.FETCH_SNAPSHOT_CHUNK] = new Shape(FIXED64, VARINT, VARINT);
-        SHAPES[Wire.SNAPSHOT_CHUNK] = new Shape(FIXED64, VARINT, FIXED32, BYTES);
-        SHAPES[Wire.ROLL_CALL] = new Shape(FIXED64);
-        SHAPES[Wire.ROLL_CALL_REPLY] = new Shape(FIXED64, FIXED64, VARINT, VARINT, BYTES);
-        SHAPES[Wire.LEADER_QUESTION] = new Shape(FIXED64, BYTES);
-        SHAPES[Wire.LEADER_ANSWER] = new Shape(FIXED64, VARINT, VARINT, BYTES);
+        FRAME = new Schema(frame);
+        SCHEMAS[Wire.APPEND_ENTRIES] = new Schema(VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, BYTES);
+        SCHEMAS[Wire.APPEND_ENTRIES_REPLY] =
+                new Schema(VARINT, VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, VARINT);
+        SCHEMAS[Wire.HEARTBEAT] = new Schema(VARINT, VARINT, VARINT, FIXED64, FIXED64);
+        SCHEMAS[Wire.HEARTBEAT_REPLY] = new Schema(VARINT, VARINT, FIXED64, VARINT, VARINT, VARINT);
+        SCHEMAS[Wire.HEARTBEAT_BUNDLE] = new Schema(FIXED64, BYTES, VARINT);
+        SCHEMAS[Wire.REQUEST_PRE_VOTE] = new Schema(VARINT, VARINT, VARINT);
+        SCHEMAS[Wire.REQUEST_PRE_VOTE_REPLY] = new Schema(VARINT, VARINT, VARINT);
+        SCHEMAS[Wire.REQUEST_VOTE] = new Schema(VARINT, VARINT, VARINT, VARINT);
+        SCHEMAS[Wire.REQUEST_VOTE_REPLY] = new Schema(VARINT, VARINT, VARINT);
+        SCHEMAS[Wire.READ_INDEX_REQUEST] = new Schema(VARINT);
+        SCHEMAS[Wire.READ_INDEX_REPLY] = new Schema(VARINT, VARINT, VARINT);
+        SCHEMAS[Wire.FORWARD_PROPOSALS] = new Schema(VARINT, FIXED64, VARINT, VARINT, BYTES);
+        SCHEMAS[Wire.FORWARD_PROPOSALS_REPLY] = new Schema(FIXED64, BYTES, VARINT);
+        SCHEMAS[Wire.TIMEOUT_NOW] = new Schema(VARINT);
+        SCHEMAS[Wire.INSTALL_SNAPSHOT] = new Schema(VARINT, BYTES);
+        SCHEMAS[Wire.INSTALL_SNAPSHOT_REPLY] = new Schema(VARINT, FIXED64, VARINT, VARINT);
+        SCHEMAS[Wire.FETCH_SNAPSHOT_CHUNK] = new Schema(FIXED64, VARINT, VARINT);
+        SCHEMAS[Wire.SNAPSHOT_CHUNK] = new Schema(FIXED64, VARINT, FIXED32, BYTES);
+        SCHEMAS[Wire.ROLL_CALL] = new Schema(FIXED64);
+        SCHEMAS[Wire.ROLL_CALL_REPLY] = new Schema(FIXED64, FIXED64, VARINT, VARINT, BYTES);
+        SCHEMAS[Wire.LEADER_QUESTION] = new Schema(FIXED64, BYTES);
+        SCHEMAS[Wire.LEADER_ANSWER] = new Schema(FIXED64, VARINT, VARINT, BYTES);
     }
 
     private final long from;
     private final long to;
     private final FieldReader in = new FieldReader();
-    private final Payload payload = new Payload();
+    private final PayloadDecoder payload = new PayloadDecoder();
     private long group;
 
     /** Creates a decoder for the frames that member {@code from} sends to member {@code to}. */
@@ -114,176 +114,204 @@ public final class MessageDecoder {
      */
     public @Nullable RaftMessage decode(Frame frame) {
         int type = in.read(frame.array(), frame.offset(), frame.end(), FRAME);
-        group = in.number(Wire.GROUP);
+        group = in.getLong(Wire.GROUP);
         if (type == 0) {
-            payload.verifyFields(frame, 0);
+            payload.verifyChecksum(frame, 0);
             return null;
         }
-        int start = in.start(type);
-        in.read(frame.array(), start, start + in.length(type), SHAPES[type]);
+        int start = in.fieldOffset(type);
+        in.read(frame.array(), start, start + in.fieldLength(type), SCHEMAS[type]);
         if (type == Wire.APPEND_ENTRIES) {
-            payload.verifyFields(frame, in.length(8));
+            payload.verifyChecksum(frame, in.fieldLength(8));
         } else if (type == Wire.SNAPSHOT_CHUNK) {
-            payload.verifyFields(frame, in.length(4));
+            payload.verifyChecksum(frame, in.fieldLength(4));
         } else {
-            payload.verifyFields(frame, 0);
+            payload.verifyChecksum(frame, 0);
         }
-        return message(type, frame);
+        return decodeMessage(type, frame);
     }
 
-    private @Nullable RaftMessage message(int type, Frame frame) {
+    private @Nullable RaftMessage decodeMessage(int type, Frame frame) {
         return switch (type) {
-            case Wire.APPEND_ENTRIES -> appendEntries(frame);
-            case Wire.APPEND_ENTRIES_REPLY -> isStanding(9) ? appendEntriesReply() : null;
-            case Wire.HEARTBEAT -> heartbeat();
-            case Wire.HEARTBEAT_REPLY -> isStanding(5) ? heartbeatReply() : null;
-            case Wire.HEARTBEAT_BUNDLE -> heartbeatBundle(frame);
-            case Wire.REQUEST_PRE_VOTE -> new RequestPreVote(from, to, in.number(1), id(2, 3));
+            case Wire.APPEND_ENTRIES -> decodeAppendEntries(frame);
+            case Wire.APPEND_ENTRIES_REPLY -> isKnownRecoveryState(9) ? decodeAppendEntriesReply() : null;
+            case Wire.HEARTBEAT -> decodeHeartbeat();
+            case Wire.HEARTBEAT_REPLY -> isKnownRecoveryState(5) ? decodeHeartbeatReply() : null;
+            case Wire.HEARTBEAT_BUNDLE -> decodeHeartbeatBundle(frame);
+            case Wire.REQUEST_PRE_VOTE -> new RequestPreVote(from, to, in.getLong(1), decodeEntryId(2, 3));
             case Wire.REQUEST_PRE_VOTE_REPLY ->
-                isRefusal(2) ? new RequestPreVoteReply(from, to, in.number(1), refusal(2), in.number(3)) : null;
-            case Wire.REQUEST_VOTE -> new RequestVote(from, to, in.number(1), id(2, 3), in.bool(4));
+                isKnownRejectionCode(2)
+                        ? new RequestPreVoteReply(from, to, in.getLong(1), decodeRejectionCode(2), in.getLong(3))
+                        : null;
+            case Wire.REQUEST_VOTE -> new RequestVote(from, to, in.getLong(1), decodeEntryId(2, 3), in.getBool(4));
             case Wire.REQUEST_VOTE_REPLY ->
-                isRefusal(2) ? new RequestVoteReply(from, to, in.number(1), refusal(2), in.number(3)) : null;
-            case Wire.READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, in.number(1));
+                isKnownRejectionCode(2)
+                        ? new RequestVoteReply(from, to, in.getLong(1), decodeRejectionCode(2), in.getLong(3))
+                        : null;
+            case Wire.READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, in.getLong(1));
             case Wire.READ_INDEX_REPLY ->
-                isRefusal(2) ? new ReadIndexReply(from, to, in.number(1), refusal(2), in.number(3)) : null;
+                isKnownRejectionCode(2)
+                        ? new ReadIndexReply(from, to, in.getLong(1), decodeRejectionCode(2), in.getLong(3))
+                        : null;
             case Wire.FORWARD_PROPOSALS ->
                 new ForwardProposals(
                         from,
                         to,
-                        in.number(1),
-                        in.number(2),
-                        in.number(3),
-                        payload.entries(frame, in.start(5), in.length(5), in.count(4)));
-            case Wire.FORWARD_PROPOSALS_REPLY -> isRefusal(3) ? forwardProposalsReply() : null;
-            case Wire.TIMEOUT_NOW -> new TimeoutNow(from, to, in.number(1));
-            case Wire.ROLL_CALL -> new RollCall(from, to, in.number(1));
+                        in.getLong(1),
+                        in.getLong(2),
+                        in.getLong(3),
+                        payload.decodeEntries(frame, in.fieldOffset(5), in.fieldLength(5), in.getNonNegativeInt(4)));
+            case Wire.FORWARD_PROPOSALS_REPLY -> isKnownRejectionCode(3) ? decodeForwardProposalsReply() : null;
+            case Wire.TIMEOUT_NOW -> new TimeoutNow(from, to, in.getLong(1));
+            case Wire.ROLL_CALL -> new RollCall(from, to, in.getLong(1));
             case Wire.ROLL_CALL_REPLY ->
                 new RollCallReply(
-                        from, to, in.number(1), in.number(2), in.number(3), in.bool(4), configuration(frame, 5));
+                        from,
+                        to,
+                        in.getLong(1),
+                        in.getLong(2),
+                        in.getLong(3),
+                        in.getBool(4),
+                        decodeConfiguration(frame, 5));
             case Wire.LEADER_QUESTION ->
-                new LeaderQuestion(from, to, in.number(1), Payload.data(frame, in.start(2), in.length(2)));
-            case Wire.LEADER_ANSWER -> isRefusal(2) ? leaderAnswer(frame) : null;
-            case Wire.INSTALL_SNAPSHOT -> installSnapshot(frame);
-            case Wire.INSTALL_SNAPSHOT_REPLY -> installSnapshotReply();
-            case Wire.FETCH_SNAPSHOT_CHUNK -> new FetchSnapshotChunk(from, to, in.number(1), in.number(2), in.count(3));
-            case Wire.SNAPSHOT_CHUNK -> snapshotChunk(frame);
+                new LeaderQuestion(
+                        from,
+                        to,
+                        in.getLong(1),
+                        PayloadDecoder.decodeData(frame, in.fieldOffset(2), in.fieldLength(2)));
+            case Wire.LEADER_ANSWER -> isKnownRejectionCode(2) ? decodeLeaderAnswer(frame) : null;
+            case Wire.INSTALL_SNAPSHOT -> decodeInstallSnapshot(frame);
+            case Wire.INSTALL_SNAPSHOT_REPLY -> decodeInstallSnapshotReply();
+            case Wire.FETCH_SNAPSHOT_CHUNK ->
+                new FetchSnapshotChunk(from, to, in.getLong(1), in.getLong(2), in.getNonNegativeInt(3));
+            case Wire.SNAPSHOT_CHUNK -> decodeSnapshotChunk(frame);
             default -> null;
         };
     }
 
-    private AppendEntries appendEntries(Frame frame) {
-        long term = in.number(1);
-        EntryId prev = id(2, 3);
-        List<Entry> entries = payload.entries(frame, in.start(8), in.length(8), in.count(7));
-        Payload.requireSuccessors(prev, term, entries);
-        return new AppendEntries(from, to, term, prev, in.number(4), in.number(5), in.number(6), entries);
+    private AppendEntries decodeAppendEntries(Frame frame) {
+        long term = in.getLong(1);
+        EntryId prev = decodeEntryId(2, 3);
+        List<Entry> entries =
+                payload.decodeEntries(frame, in.fieldOffset(8), in.fieldLength(8), in.getNonNegativeInt(7));
+        PayloadDecoder.requireConsecutiveEntries(prev, term, entries);
+        return new AppendEntries(from, to, term, prev, in.getLong(4), in.getLong(5), in.getLong(6), entries);
     }
 
-    private AppendEntriesReply appendEntriesReply() {
+    private AppendEntriesReply decodeAppendEntriesReply() {
         return new AppendEntriesReply(
                 from,
                 to,
-                in.number(1),
-                in.bool(2),
-                in.number(3),
-                id(4, 5),
-                in.number(6),
-                in.number(7),
-                in.number(8),
-                STANDINGS[in.count(9)]);
+                in.getLong(1),
+                in.getBool(2),
+                in.getLong(3),
+                decodeEntryId(4, 5),
+                in.getLong(6),
+                in.getLong(7),
+                in.getLong(8),
+                STANDINGS[in.getNonNegativeInt(9)]);
     }
 
-    private Heartbeat heartbeat() {
-        return new Heartbeat(from, to, in.number(1), in.number(2), in.number(3), in.number(4), in.number(5));
+    private Heartbeat decodeHeartbeat() {
+        return new Heartbeat(from, to, in.getLong(1), in.getLong(2), in.getLong(3), in.getLong(4), in.getLong(5));
     }
 
-    private HeartbeatReply heartbeatReply() {
+    private HeartbeatReply decodeHeartbeatReply() {
         return new HeartbeatReply(
-                from, to, in.number(1), in.number(2), in.number(3), in.number(4), STANDINGS[in.count(5)], in.bool(6));
+                from,
+                to,
+                in.getLong(1),
+                in.getLong(2),
+                in.getLong(3),
+                in.getLong(4),
+                STANDINGS[in.getNonNegativeInt(5)],
+                in.getBool(6));
     }
 
     /** Decodes a bundle of heartbeats, skipping parts that this version does not know. */
-    private HeartbeatBundle heartbeatBundle(Frame frame) {
+    private HeartbeatBundle decodeHeartbeatBundle(Frame frame) {
         byte[] array = frame.array();
-        long life = in.number(1);
-        long beat = in.number(3);
-        int[] places = in.repeated(Wire.BUNDLE_PARTS, HeartbeatBundle.MAX_PARTS);
-        List<HeartbeatBundle.Part> parts = new ArrayList<>(places.length / 2);
-        for (int i = 0; i < places.length; i += 2) {
-            int type = in.read(array, places[i], places[i] + places[i + 1], BUNDLE_PART);
-            long groupId = in.number(Wire.GROUP);
+        long processRun = in.getLong(1);
+        long beat = in.getLong(3);
+        int[] ranges = in.readRepeatedRanges(Wire.BUNDLE_PARTS, HeartbeatBundle.MAX_PARTS);
+        List<HeartbeatBundle.Part> parts = new ArrayList<>(ranges.length / 2);
+        for (int i = 0; i < ranges.length; i += 2) {
+            int type = in.read(array, ranges[i], ranges[i] + ranges[i + 1], BUNDLE_PART);
+            long groupId = in.getLong(Wire.GROUP);
             int messageType = type == Wire.PART_HEARTBEAT ? Wire.HEARTBEAT : Wire.HEARTBEAT_REPLY;
             if (type != 0) {
-                int start = in.start(type);
-                in.read(array, start, start + in.length(type), SHAPES[messageType]);
-                RaftMessage message = message(messageType, frame);
+                int start = in.fieldOffset(type);
+                in.read(array, start, start + in.fieldLength(type), SCHEMAS[messageType]);
+                RaftMessage message = decodeMessage(messageType, frame);
                 if (message != null) {
                     parts.add(new HeartbeatBundle.Part(groupId, message));
                 }
             }
         }
-        return new HeartbeatBundle(from, to, life, beat, parts);
+        return new HeartbeatBundle(from, to, processRun, beat, parts);
     }
 
-    private ForwardProposalsReply forwardProposalsReply() {
-        Refusal refusal = refusal(3);
-        long source = in.number(1);
-        List<Long> sequences = LongStream.of(in.packed(2)).boxed().toList();
+    private ForwardProposalsReply decodeForwardProposalsReply() {
+        Refusal refusal = decodeRejectionCode(3);
+        long source = in.getLong(1);
+        List<Long> sequences = LongStream.of(in.readPackedVarints(2)).boxed().toList();
         return new ForwardProposalsReply(from, to, source, sequences, refusal);
     }
 
-    private LeaderAnswer leaderAnswer(Frame frame) {
-        ByteBuffer content = Payload.data(frame, in.start(4), in.length(4));
-        return new LeaderAnswer(from, to, in.number(1), refusal(2), in.bool(3), content);
+    private LeaderAnswer decodeLeaderAnswer(Frame frame) {
+        ByteBuffer content = PayloadDecoder.decodeData(frame, in.fieldOffset(4), in.fieldLength(4));
+        return new LeaderAnswer(from, to, in.getLong(1), decodeRejectionCode(2), in.getBool(3), content);
     }
 
-    private InstallSnapshot installSnapshot(Frame frame) {
-        long term = in.number(1);
-        int start = in.start(2);
-        in.read(frame.array(), start, start + in.length(2), SNAPSHOT_META);
+    private InstallSnapshot decodeInstallSnapshot(Frame frame) {
+        long term = in.getLong(1);
+        int start = in.fieldOffset(2);
+        in.read(frame.array(), start, start + in.fieldLength(2), SNAPSHOT_META);
         SnapshotMeta meta = new SnapshotMeta(
-                in.number(1), id(2, 3), configuration(frame, 4), in.number(5), in.number(6), (int) in.number(7));
+                in.getLong(1), decodeEntryId(2, 3), decodeConfiguration(frame, 4), in.getLong(5), in.getLong(6), (int)
+                        in.getLong(7));
         return new InstallSnapshot(from, to, term, meta);
     }
 
-    private Configuration configuration(Frame frame, int field) {
+    private Configuration decodeConfiguration(Frame frame, int field) {
         try {
-            return in.length(field) == 0
+            return in.fieldLength(field) == 0
                     ? Configuration.empty()
-                    : Configuration.decode(ByteBuffer.wrap(frame.array(), in.start(field), in.length(field)));
+                    : Configuration.decode(
+                            ByteBuffer.wrap(frame.array(), in.fieldOffset(field), in.fieldLength(field)));
         } catch (IllegalArgumentException e) {
             throw new MalformedFrameException(String.valueOf(e.getMessage()));
         }
     }
 
-    private @Nullable InstallSnapshotReply installSnapshotReply() {
-        long status = in.number(3);
+    private @Nullable InstallSnapshotReply decodeInstallSnapshotReply() {
+        long status = in.getLong(3);
         return status >= 0 && status < STATUSES.length
-                ? new InstallSnapshotReply(from, to, in.number(1), in.number(2), STATUSES[(int) status], in.number(4))
+                ? new InstallSnapshotReply(
+                        from, to, in.getLong(1), in.getLong(2), STATUSES[(int) status], in.getLong(4))
                 : null;
     }
 
-    private SnapshotChunk snapshotChunk(Frame frame) {
-        ByteBuffer data = Payload.data(frame, in.start(4), in.length(4));
-        return new SnapshotChunk(from, to, in.number(1), in.zigzag(2), data, (int) in.number(3));
+    private SnapshotChunk decodeSnapshotChunk(Frame frame) {
+        ByteBuffer data = PayloadDecoder.decodeData(frame, in.fieldOffset(4), in.fieldLength(4));
+        return new SnapshotChunk(from, to, in.getLong(1), in.getZigzag(2), data, (int) in.getLong(3));
     }
 
-    private EntryId id(int termField, int indexField) {
-        long term = in.number(termField);
-        long index = in.number(indexField);
+    private EntryId decodeEntryId(int termField, int indexField) {
+        long term = in.getLong(termField);
+        long index = in.getLong(indexField);
         return term == 0 && index == 0 ? EntryId.ZERO : new EntryId(term, index);
     }
 
-    private boolean isStanding(int field) {
-        return in.number(field) >= 0 && in.number(field) < STANDINGS.length;
+    private boolean isKnownRecoveryState(int field) {
+        return in.getLong(field) >= 0 && in.getLong(field) < STANDINGS.length;
     }
 
-    private boolean isRefusal(int field) {
-        return in.number(field) >= 0 && in.number(field) < REFUSALS.length;
+    private boolean isKnownRejectionCode(int field) {
+        return in.getLong(field) >= 0 && in.getLong(field) < REFUSALS.length;
     }
 
-    private Refusal refusal(int field) {
-        return REFUSALS[(int) in.number(field)];
+    private Refusal decodeRejectionCode(int field) {
+        return REFUSALS[(int) in.getLong(field)];
     }
 }

@@ -61,8 +61,8 @@ public final class MessageEncoder {
         payloadLength = 0;
         payloadHasOwnChecksum = true;
         int type = writeMessage(message);
-        fields.lengthAndTag(type, fields.length() + payloadLength);
-        fields.varint(Wire.GROUP, group);
+        fields.writeLengthAndTag(type, fields.length() + payloadLength);
+        fields.writeVarint(Wire.GROUP, group);
         long length = (long) fields.length() + payloadLength;
         if (length > maxFrameBytes) {
             return false;
@@ -104,157 +104,157 @@ public final class MessageEncoder {
      */
     private int writeMessage(RaftMessage message) {
         if (message instanceof AppendEntries append) {
-            entriesField(8, 7, append.entries(), true);
-            fields.fixed64(6, append.sentAtNanos());
-            fields.varint(5, append.readRound());
-            fields.varint(4, append.leaderCommit());
-            fields.varint(3, append.prev().index());
-            fields.varint(2, append.prev().term());
-            fields.varint(1, append.term());
+            writeEntriesField(8, 7, append.entries(), true);
+            fields.writeFixed64(6, append.sentAtNanos());
+            fields.writeVarint(5, append.readRound());
+            fields.writeVarint(4, append.leaderCommit());
+            fields.writeVarint(3, append.prev().index());
+            fields.writeVarint(2, append.prev().term());
+            fields.writeVarint(1, append.term());
             return Wire.APPEND_ENTRIES;
         }
         if (message instanceof AppendEntriesReply reply) {
-            fields.varint(9, reply.standing().ordinal());
-            fields.varint(8, reply.unsyncedNanos());
-            fields.fixed64(7, reply.sentAtNanos());
-            fields.varint(6, reply.readRound());
-            fields.varint(5, reply.hint().index());
-            fields.varint(4, reply.hint().term());
-            fields.varint(3, reply.index());
-            fields.bool(2, reply.success());
-            fields.varint(1, reply.term());
+            fields.writeVarint(9, reply.standing().ordinal());
+            fields.writeVarint(8, reply.unsyncedNanos());
+            fields.writeFixed64(7, reply.sentAtNanos());
+            fields.writeVarint(6, reply.readRound());
+            fields.writeVarint(5, reply.hint().index());
+            fields.writeVarint(4, reply.hint().term());
+            fields.writeVarint(3, reply.index());
+            fields.writeBool(2, reply.success());
+            fields.writeVarint(1, reply.term());
             return Wire.APPEND_ENTRIES_REPLY;
         }
         if (message instanceof Heartbeat heartbeat) {
-            heartbeat(heartbeat);
+            writeHeartbeat(heartbeat);
             return Wire.HEARTBEAT;
         }
         if (message instanceof HeartbeatReply reply) {
-            heartbeatReply(reply);
+            writeHeartbeatReply(reply);
             return Wire.HEARTBEAT_REPLY;
         }
         if (message instanceof HeartbeatBundle bundle) {
-            heartbeatBundle(bundle);
+            writeHeartbeatBundle(bundle);
             return Wire.HEARTBEAT_BUNDLE;
         }
         if (message instanceof ReadIndexRequest request) {
-            fields.varint(1, request.requestId());
+            fields.writeVarint(1, request.requestId());
             return Wire.READ_INDEX_REQUEST;
         }
         if (message instanceof ReadIndexReply reply) {
-            fields.varint(3, reply.index());
-            fields.varint(2, reply.refusal().ordinal());
-            fields.varint(1, reply.requestId());
+            fields.writeVarint(3, reply.index());
+            fields.writeVarint(2, reply.refusal().ordinal());
+            fields.writeVarint(1, reply.requestId());
             return Wire.READ_INDEX_REPLY;
         }
         if (message instanceof ForwardProposals forward) {
-            entriesField(5, 4, forward.proposals(), false);
-            fields.varint(3, forward.number());
-            fields.fixed64(2, forward.life());
-            fields.varint(1, forward.leaderTerm());
+            writeEntriesField(5, 4, forward.proposals(), false);
+            fields.writeVarint(3, forward.number());
+            fields.writeFixed64(2, forward.life());
+            fields.writeVarint(1, forward.leaderTerm());
             return Wire.FORWARD_PROPOSALS;
         }
-        if (message instanceof LeaderQuestion question) {
-            dataField(2, question.content(), false);
-            fields.fixed64(1, question.requestId());
+        if (message instanceof LeaderQuestion request) {
+            writeDataField(2, request.content(), false);
+            fields.writeFixed64(1, request.requestId());
             return Wire.LEADER_QUESTION;
         }
-        if (message instanceof LeaderAnswer answer) {
-            dataField(4, answer.content(), false);
-            fields.bool(3, answer.failed());
-            fields.varint(2, answer.refusal().ordinal());
-            fields.fixed64(1, answer.requestId());
+        if (message instanceof LeaderAnswer response) {
+            writeDataField(4, response.content(), false);
+            fields.writeBool(3, response.failed());
+            fields.writeVarint(2, response.refusal().ordinal());
+            fields.writeFixed64(1, response.requestId());
             return Wire.LEADER_ANSWER;
         }
         return writeRareMessage(message);
     }
 
-    private void heartbeat(Heartbeat heartbeat) {
-        fields.fixed64(5, heartbeat.quietLife());
-        fields.fixed64(4, heartbeat.sentAtNanos());
-        fields.varint(3, heartbeat.readRound());
-        fields.varint(2, heartbeat.commitIndex());
-        fields.varint(1, heartbeat.term());
+    private void writeHeartbeat(Heartbeat heartbeat) {
+        fields.writeFixed64(5, heartbeat.quietLife());
+        fields.writeFixed64(4, heartbeat.sentAtNanos());
+        fields.writeVarint(3, heartbeat.readRound());
+        fields.writeVarint(2, heartbeat.commitIndex());
+        fields.writeVarint(1, heartbeat.term());
     }
 
-    private void heartbeatReply(HeartbeatReply reply) {
-        fields.bool(6, reply.quiet());
-        fields.varint(5, reply.standing().ordinal());
-        fields.varint(4, reply.unsyncedNanos());
-        fields.fixed64(3, reply.sentAtNanos());
-        fields.varint(2, reply.readRound());
-        fields.varint(1, reply.term());
+    private void writeHeartbeatReply(HeartbeatReply reply) {
+        fields.writeBool(6, reply.quiet());
+        fields.writeVarint(5, reply.standing().ordinal());
+        fields.writeVarint(4, reply.unsyncedNanos());
+        fields.writeFixed64(3, reply.sentAtNanos());
+        fields.writeVarint(2, reply.readRound());
+        fields.writeVarint(1, reply.term());
     }
 
-    private void heartbeatBundle(HeartbeatBundle bundle) {
+    private void writeHeartbeatBundle(HeartbeatBundle bundle) {
         List<HeartbeatBundle.Part> parts = bundle.parts();
-        fields.varint(3, bundle.beat());
+        fields.writeVarint(3, bundle.beat());
         for (int i = parts.size() - 1; i >= 0; i--) {
             HeartbeatBundle.Part part = parts.get(i);
             int before = fields.length();
             if (part.message() instanceof Heartbeat heartbeat) {
-                heartbeat(heartbeat);
-                fields.lengthAndTag(Wire.PART_HEARTBEAT, fields.length() - before);
+                writeHeartbeat(heartbeat);
+                fields.writeLengthAndTag(Wire.PART_HEARTBEAT, fields.length() - before);
             } else if (part.message() instanceof HeartbeatReply reply) {
-                heartbeatReply(reply);
-                fields.lengthAndTag(Wire.PART_HEARTBEAT_REPLY, fields.length() - before);
+                writeHeartbeatReply(reply);
+                fields.writeLengthAndTag(Wire.PART_HEARTBEAT_REPLY, fields.length() - before);
             } else {
                 throw new IllegalArgumentException("a heartbeat bundle cannot contain " + part.message());
             }
-            fields.varint(Wire.GROUP, part.groupId());
-            fields.lengthAndTag(Wire.BUNDLE_PARTS, fields.length() - before);
+            fields.writeVarint(Wire.GROUP, part.groupId());
+            fields.writeLengthAndTag(Wire.BUNDLE_PARTS, fields.length() - before);
         }
-        fields.fixed64(1, bundle.life());
+        fields.writeFixed64(1, bundle.life());
     }
 
     private int writeRareMessage(RaftMessage message) {
         if (message instanceof ForwardProposalsReply reply) {
-            fields.varint(3, reply.refusal().ordinal());
-            packed(2, reply.sequences());
-            fields.fixed64(1, reply.source());
+            fields.writeVarint(3, reply.refusal().ordinal());
+            writePackedVarints(2, reply.sequences());
+            fields.writeFixed64(1, reply.source());
             return Wire.FORWARD_PROPOSALS_REPLY;
         }
         if (message instanceof RequestPreVote request) {
-            fields.varint(3, request.last().index());
-            fields.varint(2, request.last().term());
-            fields.varint(1, request.term());
+            fields.writeVarint(3, request.last().index());
+            fields.writeVarint(2, request.last().term());
+            fields.writeVarint(1, request.term());
             return Wire.REQUEST_PRE_VOTE;
         }
         if (message instanceof RequestPreVoteReply reply) {
-            fields.varint(3, reply.leader());
-            fields.varint(2, reply.refusal().ordinal());
-            fields.varint(1, reply.term());
+            fields.writeVarint(3, reply.leader());
+            fields.writeVarint(2, reply.refusal().ordinal());
+            fields.writeVarint(1, reply.term());
             return Wire.REQUEST_PRE_VOTE_REPLY;
         }
         if (message instanceof RequestVote request) {
-            fields.bool(4, request.transfer());
-            fields.varint(3, request.last().index());
-            fields.varint(2, request.last().term());
-            fields.varint(1, request.term());
+            fields.writeBool(4, request.transfer());
+            fields.writeVarint(3, request.last().index());
+            fields.writeVarint(2, request.last().term());
+            fields.writeVarint(1, request.term());
             return Wire.REQUEST_VOTE;
         }
         if (message instanceof RequestVoteReply reply) {
-            fields.varint(3, reply.leader());
-            fields.varint(2, reply.refusal().ordinal());
-            fields.varint(1, reply.term());
+            fields.writeVarint(3, reply.leader());
+            fields.writeVarint(2, reply.refusal().ordinal());
+            fields.writeVarint(1, reply.term());
             return Wire.REQUEST_VOTE_REPLY;
         }
         if (message instanceof TimeoutNow timeoutNow) {
-            fields.varint(1, timeoutNow.term());
+            fields.writeVarint(1, timeoutNow.term());
             return Wire.TIMEOUT_NOW;
         }
         if (message instanceof RollCall call) {
-            fields.fixed64(1, call.call());
+            fields.writeFixed64(1, call.call());
             return Wire.ROLL_CALL;
         }
         if (message instanceof RollCallReply reply) {
             if (!reply.configuration().members().isEmpty()) {
-                fields.bytes(5, reply.configuration().encode());
+                fields.writeBytes(5, reply.configuration().encode());
             }
-            fields.bool(4, reply.empty());
-            fields.varint(3, reply.term());
-            fields.fixed64(2, reply.life());
-            fields.fixed64(1, reply.call());
+            fields.writeBool(4, reply.empty());
+            fields.writeVarint(3, reply.term());
+            fields.writeFixed64(2, reply.life());
+            fields.writeFixed64(1, reply.call());
             return Wire.ROLL_CALL_REPLY;
         }
         return writeSnapshotMessage(message);
@@ -262,34 +262,34 @@ public final class MessageEncoder {
 
     private int writeSnapshotMessage(RaftMessage message) {
         if (message instanceof InstallSnapshot install) {
-            snapshotMeta(2, install.snapshot());
-            fields.varint(1, install.term());
+            writeSnapshotMeta(2, install.snapshot());
+            fields.writeVarint(1, install.term());
             return Wire.INSTALL_SNAPSHOT;
         }
         if (message instanceof InstallSnapshotReply reply) {
-            fields.varint(4, reply.receivedBytes());
-            fields.varint(3, reply.status().ordinal());
-            fields.fixed64(2, reply.snapshotId());
-            fields.varint(1, reply.term());
+            fields.writeVarint(4, reply.receivedBytes());
+            fields.writeVarint(3, reply.status().ordinal());
+            fields.writeFixed64(2, reply.snapshotId());
+            fields.writeVarint(1, reply.term());
             return Wire.INSTALL_SNAPSHOT_REPLY;
         }
         if (message instanceof FetchSnapshotChunk fetch) {
-            fields.varint(3, fetch.maxBytes());
-            fields.varint(2, fetch.offset());
-            fields.fixed64(1, fetch.snapshotId());
+            fields.writeVarint(3, fetch.maxBytes());
+            fields.writeVarint(2, fetch.offset());
+            fields.writeFixed64(1, fetch.snapshotId());
             return Wire.FETCH_SNAPSHOT_CHUNK;
         }
         if (message instanceof SnapshotChunk chunk) {
-            dataField(4, chunk.data(), true);
-            fields.fixed32(3, chunk.crc32c());
-            fields.zigzag(2, chunk.offset());
-            fields.fixed64(1, chunk.snapshotId());
+            writeDataField(4, chunk.data(), true);
+            fields.writeFixed32(3, chunk.crc32c());
+            fields.writeZigzag(2, chunk.offset());
+            fields.writeFixed64(1, chunk.snapshotId());
             return Wire.SNAPSHOT_CHUNK;
         }
         throw new IllegalArgumentException("no wire format for " + message.getClass());
     }
 
-    private void entriesField(int field, int countField, List<Entry> list, boolean haveChecksums) {
+    private void writeEntriesField(int field, int countField, List<Entry> list, boolean haveChecksums) {
         if (list.isEmpty()) {
             return;
         }
@@ -300,40 +300,40 @@ public final class MessageEncoder {
         entries = list;
         payloadLength = length;
         payloadHasOwnChecksum = haveChecksums;
-        fields.lengthAndTag(field, length);
-        fields.varint(countField, list.size());
+        fields.writeLengthAndTag(field, length);
+        fields.writeVarint(countField, list.size());
     }
 
-    private void dataField(int field, ByteBuffer bytes, boolean haveChecksum) {
+    private void writeDataField(int field, ByteBuffer bytes, boolean haveChecksum) {
         if (!bytes.hasRemaining()) {
             return;
         }
         data = bytes.duplicate();
         payloadLength = bytes.remaining();
         payloadHasOwnChecksum = haveChecksum;
-        fields.lengthAndTag(field, payloadLength);
+        fields.writeLengthAndTag(field, payloadLength);
     }
 
-    private void packed(int field, List<Long> values) {
+    private void writePackedVarints(int field, List<Long> values) {
         if (values.isEmpty()) {
             return;
         }
         int before = fields.length();
         for (int i = values.size() - 1; i >= 0; i--) {
-            fields.rawVarint(values.get(i));
+            fields.writeRawVarint(values.get(i));
         }
-        fields.lengthAndTag(field, fields.length() - before);
+        fields.writeLengthAndTag(field, fields.length() - before);
     }
 
-    private void snapshotMeta(int field, SnapshotMeta meta) {
+    private void writeSnapshotMeta(int field, SnapshotMeta meta) {
         int before = fields.length();
-        fields.fixed32(7, meta.crc32c());
-        fields.varint(6, meta.sizeBytes());
-        fields.varint(5, meta.configurationIndex());
-        fields.bytes(4, meta.configuration().encode());
-        fields.varint(3, meta.lastIncluded().index());
-        fields.varint(2, meta.lastIncluded().term());
-        fields.fixed64(1, meta.id());
-        fields.lengthAndTag(field, fields.length() - before);
+        fields.writeFixed32(7, meta.crc32c());
+        fields.writeVarint(6, meta.sizeBytes());
+        fields.writeVarint(5, meta.configurationIndex());
+        fields.writeBytes(4, meta.configuration().encode());
+        fields.writeVarint(3, meta.lastIncluded().index());
+        fields.writeVarint(2, meta.lastIncluded().term());
+        fields.writeFixed64(1, meta.id());
+        fields.writeLengthAndTag(field, fields.length() - before);
     }
 }

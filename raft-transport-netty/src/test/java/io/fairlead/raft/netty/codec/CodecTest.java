@@ -46,17 +46,17 @@ class CodecTest {
     }
 
     @Nested
-    class A_message {
+    class Encoding {
         @ParameterizedTest(name = "seed {0}")
         @MethodSource("io.fairlead.raft.netty.codec.CodecTest#seeds")
-        void comes_out_as_it_went_in_however_its_bytes_are_cut(long seed) {
+        void messages_round_trip_with_any_stream_fragmentation(long seed) {
             Random random = new Random(seed);
             List<String> sent = new ArrayList<>();
-            ByteBuf wire = magic();
+            ByteBuf wire = bufferWithMagic();
             MessageEncoder encoder = new MessageEncoder();
             for (int i = 0; i < 40; i++) {
-                RaftMessage message = Samples.random(random);
-                sent.add(Samples.textOf(message));
+                RaftMessage message = Samples.randomMessage(random);
+                sent.add(Samples.describe(message));
                 assertThat(encoder.encode(GROUP, message, MAX_FRAME, wire)).isTrue();
             }
 
@@ -66,17 +66,17 @@ class CodecTest {
                 int part = Math.min(1 + random.nextInt(random.nextBoolean() ? 10 : 5000), wire.readableBytes());
                 receiver.read(wire.readRetainedSlice(part));
             }
-            receiver.messages.forEach(message -> received.add(Samples.textOf(message)));
+            receiver.messages.forEach(message -> received.add(Samples.describe(message)));
 
             assertThat(received).isEqualTo(sent);
             wire.release();
         }
 
         @Test
-        void has_the_bytes_that_it_always_had() throws IOException {
-            Map<String, String> expected = golden();
+        void encoded_messages_match_golden_frames() throws IOException {
+            Map<String, String> expected = readGoldenFrames();
             Map<String, String> actual = new LinkedHashMap<>();
-            for (RaftMessage message : Samples.fixed()) {
+            for (RaftMessage message : Samples.fixedMessages()) {
                 ByteBuf frame = Unpooled.buffer();
                 new MessageEncoder().encode(GROUP, message, MAX_FRAME, frame);
                 actual.put(message.getClass().getSimpleName(), ByteBufUtil.hexDump(frame));
@@ -86,31 +86,32 @@ class CodecTest {
         }
 
         @Test
-        void is_read_from_the_bytes_that_it_always_had() throws IOException {
-            Map<String, String> golden = golden();
-            for (RaftMessage message : Samples.fixed()) {
+        void golden_frames_decode_to_expected_messages() throws IOException {
+            Map<String, String> golden = readGoldenFrames();
+            for (RaftMessage message : Samples.fixedMessages()) {
                 String hex = golden.get(message.getClass().getSimpleName());
                 Receiver receiver = new Receiver();
-                receiver.read(magic());
+                receiver.read(bufferWithMagic());
                 receiver.read(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(String.valueOf(hex))));
 
                 assertThat(receiver.messages).hasSize(1);
-                assertThat(Samples.textOf(receiver.messages.get(0))).isEqualTo(Samples.textOf(message));
+                assertThat(Samples.describe(receiver.messages.get(0))).isEqualTo(Samples.describe(message));
                 assertThat(receiver.groups).containsExactly(GROUP);
             }
         }
 
         @Test
-        void larger_than_allowed_is_not_written() {
+        void oversized_message_is_not_written() {
             ByteBuf wire = Unpooled.buffer();
 
-            boolean written = new MessageEncoder().encode(GROUP, Samples.fixed().get(0), 50, wire);
+            boolean written =
+                    new MessageEncoder().encode(GROUP, Samples.fixedMessages().get(0), 50, wire);
 
             assertThat(written).isFalse();
             assertThat(wire.isReadable()).isFalse();
         }
 
-        private Map<String, String> golden() throws IOException {
+        private Map<String, String> readGoldenFrames() throws IOException {
             Map<String, String> frames = new LinkedHashMap<>();
             try (InputStream in = CodecTest.class.getResourceAsStream("golden-frames.txt")) {
                 assertThat(in).isNotNull();
@@ -127,17 +128,17 @@ class CodecTest {
     }
 
     @Nested
-    class A_frame_is_refused {
+    class InvalidFrames {
         @Test
-        void that_does_not_start_with_the_magic() {
-            assertRefused(
+        void stream_without_magic_number_is_rejected() {
+            assertRejected(
                     Unpooled.copiedBuffer("GET / HTTP/1.1\r\n\r\n", StandardCharsets.US_ASCII),
                     "the Fairlead" + " peer protocol");
         }
 
         @Test
-        void that_is_larger_than_allowed() {
-            ByteBuf wire = magic().writeInt(MAX_FRAME + 1).writeInt(0);
+        void oversized_frame_is_rejected() {
+            ByteBuf wire = bufferWithMagic().writeInt(MAX_FRAME + 1).writeInt(0);
 
             assertThatThrownBy(() -> new Receiver().read(wire))
                     .isInstanceOfSatisfying(
@@ -146,17 +147,17 @@ class CodecTest {
         }
 
         @Test
-        void whose_length_is_not_positive() {
-            assertRefused(magic().writeInt(0).writeInt(0), "0 bytes");
-            assertRefused(magic().writeInt(-1).writeInt(0), "4294967295 bytes");
+        void non_positive_frame_length_is_rejected() {
+            assertRejected(bufferWithMagic().writeInt(0).writeInt(0), "0 bytes");
+            assertRejected(bufferWithMagic().writeInt(-1).writeInt(0), "4294967295 bytes");
         }
 
         @ParameterizedTest(name = "seed {0}")
         @MethodSource("io.fairlead.raft.netty.codec.CodecTest#seeds")
-        void if_any_bit_of_it_is_flipped(long seed) {
+        void frame_with_flipped_bit_is_rejected(long seed) {
             Random random = new Random(seed);
-            RaftMessage message = Samples.random(random);
-            ByteBuf wire = magic();
+            RaftMessage message = Samples.randomMessage(random);
+            ByteBuf wire = bufferWithMagic();
             new MessageEncoder().encode(GROUP, message, MAX_FRAME, wire);
             int bit = (8 + random.nextInt(wire.readableBytes() - 8)) * 8 + random.nextInt(8);
             boolean ownChecksum = message instanceof SnapshotChunk;
@@ -179,13 +180,13 @@ class CodecTest {
 
         @ParameterizedTest(name = "seed {0}")
         @MethodSource("io.fairlead.raft.netty.codec.CodecTest#seeds")
-        void if_it_is_noise(long seed) {
+        void random_frame_body_causes_no_unexpected_exception(long seed) {
             Random random = new Random(seed);
             byte[] noise = new byte[1 + random.nextInt(300)];
             random.nextBytes(noise);
             java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
             crc.update(noise);
-            ByteBuf wire = magic();
+            ByteBuf wire = bufferWithMagic();
             wire.writeInt(noise.length).writeInt((int) crc.getValue()).writeBytes(noise);
             Receiver receiver = new Receiver();
 
@@ -198,118 +199,118 @@ class CodecTest {
         }
 
         @Test
-        void whose_entries_do_not_follow_the_previous_one() {
+        void entries_with_index_gap_are_rejected() {
             AppendEntries gap = new AppendEntries(1, 2, 7, new EntryId(6, 40), 0, 0, 0, Samples.entries(41, 7));
 
-            assertRefused(frame(gap), "index 41 was expected");
+            assertRejected(encodeFrame(gap), "index 41 was expected");
         }
 
         @Test
-        void whose_entries_are_of_a_falling_or_future_term() {
+        void entries_with_decreasing_or_future_term_are_rejected() {
             EntryId prev = new EntryId(6, 40);
 
-            assertRefused(
-                    frame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entries(40, 5))),
+            assertRejected(
+                    encodeFrame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entries(40, 5))),
                     "has a term that is not" + " between");
-            assertRefused(
-                    frame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entries(40, 8))),
+            assertRejected(
+                    encodeFrame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entries(40, 8))),
                     "has a term that is not" + " between");
         }
 
         @Test
-        void whose_bundle_has_too_many_parts() {
+        void heartbeat_bundle_with_too_many_parts_is_rejected() {
             BackwardWriter bundle = new BackwardWriter();
             for (int i = 0; i <= HeartbeatBundle.MAX_PARTS; i++) {
-                bundle.lengthAndTag(2, 0);
+                bundle.writeLengthAndTag(2, 0);
             }
             BackwardWriter fields = new BackwardWriter();
-            fields.bytes(Wire.HEARTBEAT_BUNDLE, bundle.toByteArray());
+            fields.writeBytes(Wire.HEARTBEAT_BUNDLE, bundle.toByteArray());
 
-            assertRefused(framed(fields.toByteArray()), "more than 4096 times");
+            assertRejected(wrapInFrame(fields.toByteArray()), "more than 4096 times");
         }
 
         @Test
-        void whose_bundle_is_cut_inside_a_part() {
+        void truncated_heartbeat_bundle_is_rejected() {
             BackwardWriter fields = new BackwardWriter();
             // The heartbeat inside the bundle is truncated.
-            fields.bytes(Wire.HEARTBEAT_BUNDLE, new byte[] {0x12, 3, 0x08, 5, 0x12});
+            fields.writeBytes(Wire.HEARTBEAT_BUNDLE, new byte[] {0x12, 3, 0x08, 5, 0x12});
 
-            assertRefused(framed(fields.toByteArray()), "truncated");
+            assertRejected(wrapInFrame(fields.toByteArray()), "truncated");
         }
 
-        private void assertRefused(ByteBuf wire, String why) {
+        private void assertRejected(ByteBuf wire, String reason) {
             assertThatThrownBy(() -> new Receiver().read(wire))
                     .isInstanceOf(MalformedFrameException.class)
-                    .hasMessageContaining(why);
+                    .hasMessageContaining(reason);
         }
     }
 
     @Nested
-    class A_newer_version {
+    class ForwardCompatibility {
         @Test
-        void may_send_fields_and_messages_that_are_passed_over() {
+        void unknown_frame_fields_and_message_types_are_skipped() {
             BackwardWriter fields = new BackwardWriter();
-            fields.varint(90, 1);
-            fields.bytes(30, new byte[] {1, 2, 3});
-            fields.varint(1, GROUP);
+            fields.writeVarint(90, 1);
+            fields.writeBytes(30, new byte[] {1, 2, 3});
+            fields.writeVarint(1, GROUP);
             Receiver receiver = new Receiver();
 
-            receiver.read(framed(fields.toByteArray()));
+            receiver.read(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.unknown).isEqualTo(1);
             assertThat(receiver.messages).isEmpty();
         }
 
         @Test
-        void may_add_fields_to_a_message() {
+        void unknown_message_fields_are_skipped() {
             BackwardWriter heartbeat = new BackwardWriter();
-            heartbeat.fixed32(30, 7);
-            heartbeat.bytes(9, new byte[300]);
-            heartbeat.varint(2, 11);
-            heartbeat.varint(1, 3);
+            heartbeat.writeFixed32(30, 7);
+            heartbeat.writeBytes(9, new byte[300]);
+            heartbeat.writeVarint(2, 11);
+            heartbeat.writeVarint(1, 3);
             BackwardWriter fields = new BackwardWriter();
-            fields.bytes(Wire.HEARTBEAT, heartbeat.toByteArray());
+            fields.writeBytes(Wire.HEARTBEAT, heartbeat.toByteArray());
             Receiver receiver = new Receiver();
 
-            receiver.read(framed(fields.toByteArray()));
+            receiver.read(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.messages).containsExactly(new Heartbeat(Samples.FROM, Samples.TO, 3, 11, 0, 0));
         }
 
         @Test
-        void may_put_other_messages_into_a_bundle() {
+        void unknown_parts_of_heartbeat_bundle_are_skipped() {
             BackwardWriter part = new BackwardWriter();
-            part.bytes(7, new byte[] {8, 1});
-            part.varint(1, GROUP);
+            part.writeBytes(7, new byte[] {8, 1});
+            part.writeVarint(1, GROUP);
             BackwardWriter bundle = new BackwardWriter();
-            bundle.bytes(2, part.toByteArray());
-            bundle.fixed64(1, 77);
+            bundle.writeBytes(2, part.toByteArray());
+            bundle.writeFixed64(1, 77);
             BackwardWriter fields = new BackwardWriter();
-            fields.bytes(Wire.HEARTBEAT_BUNDLE, bundle.toByteArray());
+            fields.writeBytes(Wire.HEARTBEAT_BUNDLE, bundle.toByteArray());
             Receiver receiver = new Receiver();
 
-            receiver.read(framed(fields.toByteArray()));
+            receiver.read(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.messages).containsExactly(new HeartbeatBundle(1, 2, 77, 0, List.of()));
         }
 
         @Test
-        void may_refuse_for_a_reason_that_is_not_known() {
+        void message_with_unknown_rejection_code_is_dropped() {
             BackwardWriter reply = new BackwardWriter();
-            reply.varint(2, 200);
+            reply.writeVarint(2, 200);
             BackwardWriter fields = new BackwardWriter();
-            fields.bytes(Wire.REQUEST_VOTE_REPLY, reply.toByteArray());
+            fields.writeBytes(Wire.REQUEST_VOTE_REPLY, reply.toByteArray());
             Receiver receiver = new Receiver();
 
-            receiver.read(framed(fields.toByteArray()));
+            receiver.read(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.unknown).isEqualTo(1);
         }
     }
 
     @Test
-    void entries_share_the_frame_s_array_and_stay_when_the_next_frame_comes() {
-        ByteBuf wire = magic();
+    void decoded_entries_stay_valid_after_next_frame() {
+        ByteBuf wire = bufferWithMagic();
         MessageEncoder encoder = new MessageEncoder();
         Entry tiny = Entry.noOp().stamp(1, 1);
         encoder.encode(1, new AppendEntries(1, 2, 1, EntryId.ZERO, 0, 0, 0, List.of(tiny)), MAX_FRAME, wire);
@@ -326,9 +327,9 @@ class CodecTest {
     }
 
     @Test
-    void snapshot_bytes_are_taken_from_the_position_and_left_alone() {
+    void snapshot_data_is_encoded_from_buffer_position_without_moving_it() {
         ByteBuffer data = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}, 1, 2);
-        ByteBuf wire = magic();
+        ByteBuf wire = bufferWithMagic();
         new MessageEncoder().encode(1, new SnapshotChunk(1, 2, 3, 0, data, 0), MAX_FRAME, wire);
         Receiver receiver = new Receiver();
 
@@ -358,16 +359,16 @@ class CodecTest {
         receiver.read(wire);
 
         List<String> expected = messagesWithPayload(ByteBuffer.wrap(Arrays.copyOfRange(bytes, 10, 10 + size))).stream()
-                .map(Samples::textOf)
+                .map(Samples::describe)
                 .toList();
-        assertThat(receiver.messages).map(Samples::textOf).isEqualTo(expected);
+        assertThat(receiver.messages).map(Samples::describe).isEqualTo(expected);
         assertThat(payload.position()).isEqualTo(3);
 
         // Decoded payloads are views into a frame, so encoding them again must respect their offsets too.
         for (RaftMessage decoded : receiver.messages) {
             Receiver next = new Receiver();
-            next.read(frame(decoded));
-            assertThat(next.messages).map(Samples::textOf).containsExactly(Samples.textOf(decoded));
+            next.read(encodeFrame(decoded));
+            assertThat(next.messages).map(Samples::describe).containsExactly(Samples.describe(decoded));
         }
     }
 
@@ -381,20 +382,23 @@ class CodecTest {
                 new LeaderAnswer(1, 2, 4, Refusal.NONE, false, payload));
     }
 
-    private static ByteBuf magic() {
+    private static ByteBuf bufferWithMagic() {
         return Unpooled.buffer().writeInt(Wire.MAGIC);
     }
 
-    private static ByteBuf frame(RaftMessage message) {
-        ByteBuf wire = magic();
+    private static ByteBuf encodeFrame(RaftMessage message) {
+        ByteBuf wire = bufferWithMagic();
         new MessageEncoder().encode(GROUP, message, MAX_FRAME, wire);
         return wire;
     }
 
-    private static ByteBuf framed(byte[] body) {
+    private static ByteBuf wrapInFrame(byte[] body) {
         java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
         crc.update(body);
-        return magic().writeInt(body.length).writeInt((int) crc.getValue()).writeBytes(body);
+        return bufferWithMagic()
+                .writeInt(body.length)
+                .writeInt((int) crc.getValue())
+                .writeBytes(body);
     }
 
     /** Reads frames as a connection does. */

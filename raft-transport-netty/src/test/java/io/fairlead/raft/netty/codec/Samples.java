@@ -47,7 +47,7 @@ public final class Samples {
     private Samples() {}
 
     /** Returns one message of each type. The values must not change, because the golden frames depend on them. */
-    public static List<RaftMessage> fixed() {
+    public static List<RaftMessage> fixedMessages() {
         EntryId last = new EntryId(7, 1234);
         return List.of(
                 new AppendEntries(FROM, TO, 7, new EntryId(6, 40), 39, 12, -5, entries(40, 6, 7)),
@@ -71,7 +71,7 @@ public final class Samples {
                 new ForwardProposals(FROM, TO, 7, 0x1122334455667788L, 5, List.of(proposal(0xCAFE, 1, "put"))),
                 new ForwardProposalsReply(FROM, TO, 0xCAFE, List.of(1L, 2L, 300L), Refusal.NOT_LEADER),
                 new TimeoutNow(FROM, TO, 7),
-                new InstallSnapshot(FROM, TO, 7, meta(0xFEEDFACEL, last)),
+                new InstallSnapshot(FROM, TO, 7, snapshotMeta(0xFEEDFACEL, last)),
                 new InstallSnapshotReply(FROM, TO, 7, 0xFEEDFACEL, InstallSnapshotReply.Status.FAILED, 4096),
                 new FetchSnapshotChunk(FROM, TO, 0xFEEDFACEL, 4096, 262_144),
                 new SnapshotChunk(FROM, TO, 0xFEEDFACEL, 4096, bytes("snapshot"), 0x12345678),
@@ -82,108 +82,118 @@ public final class Samples {
     }
 
     /** Returns a message of a random type, with a mix of small, large and default values. */
-    public static RaftMessage random(Random random) {
-        long term = positive(random);
-        EntryId id = new EntryId(positive(random), positive(random));
+    public static RaftMessage randomMessage(Random random) {
+        long term = randomNonNegativeLong(random);
+        EntryId id = new EntryId(randomNonNegativeLong(random), randomNonNegativeLong(random));
         Refusal[] refusals = Refusal.values();
         Refusal refusal = refusals[random.nextInt(refusals.length)];
         Standing[] standings = Standing.values();
         Standing standing = standings[random.nextInt(standings.length)];
         return switch (random.nextInt(22)) {
-            case 0 -> append(random);
+            case 0 -> randomAppendEntries(random);
             case 1 ->
                 new AppendEntriesReply(
                         FROM,
                         TO,
                         term,
                         random.nextBoolean(),
-                        positive(random),
+                        randomNonNegativeLong(random),
                         id,
-                        positive(random),
-                        any(random),
-                        any(random),
+                        randomNonNegativeLong(random),
+                        randomLong(random),
+                        randomLong(random),
                         standing);
             case 2 -> heartbeat(random);
             case 3 -> heartbeatReply(random, standing);
             case 4 -> new RequestPreVote(FROM, TO, term, id);
-            case 5 -> new RequestPreVoteReply(FROM, TO, term, refusal, any(random));
+            case 5 -> new RequestPreVoteReply(FROM, TO, term, refusal, randomLong(random));
             case 6 -> new RequestVote(FROM, TO, term, id, random.nextBoolean());
-            case 7 -> new RequestVoteReply(FROM, TO, term, refusal, any(random));
-            case 8 -> new ReadIndexRequest(FROM, TO, any(random));
-            case 9 -> new ReadIndexReply(FROM, TO, any(random), refusal, positive(random));
-            case 10 -> new ForwardProposals(FROM, TO, term, any(random), any(random), proposals(random));
+            case 7 -> new RequestVoteReply(FROM, TO, term, refusal, randomLong(random));
+            case 8 -> new ReadIndexRequest(FROM, TO, randomLong(random));
+            case 9 -> new ReadIndexReply(FROM, TO, randomLong(random), refusal, randomNonNegativeLong(random));
+            case 10 -> new ForwardProposals(FROM, TO, term, randomLong(random), randomLong(random), proposals(random));
             case 11 ->
                 new ForwardProposalsReply(
                         FROM,
                         TO,
-                        any(random),
+                        randomLong(random),
                         random.longs(random.nextInt(20)).boxed().toList(),
                         refusal);
             case 12 -> new TimeoutNow(FROM, TO, term);
-            case 13 -> new InstallSnapshot(FROM, TO, term, meta(any(random), id));
+            case 13 -> new InstallSnapshot(FROM, TO, term, snapshotMeta(randomLong(random), id));
             case 14 ->
                 new InstallSnapshotReply(
                         FROM,
                         TO,
                         term,
-                        any(random),
+                        randomLong(random),
                         random.nextBoolean()
                                 ? InstallSnapshotReply.Status.FETCHING
                                 : InstallSnapshotReply.Status.FAILED,
-                        positive(random));
-            case 17 -> new RollCall(FROM, TO, any(random));
+                        randomNonNegativeLong(random));
+            case 17 -> new RollCall(FROM, TO, randomLong(random));
             case 18 ->
                 new RollCallReply(
                         FROM,
                         TO,
-                        any(random),
-                        any(random),
+                        randomLong(random),
+                        randomLong(random),
                         term,
                         random.nextBoolean(),
                         random.nextBoolean()
                                 ? Configuration.empty()
-                                : meta(0, id).configuration());
-            case 15 -> new FetchSnapshotChunk(FROM, TO, any(random), positive(random), random.nextInt(1 << 30));
-            case 19 -> new LeaderQuestion(FROM, TO, any(random), data(random));
-            case 20 -> new LeaderAnswer(FROM, TO, any(random), refusal, random.nextBoolean(), data(random));
+                                : snapshotMeta(0, id).configuration());
+            case 15 ->
+                new FetchSnapshotChunk(
+                        FROM, TO, randomLong(random), randomNonNegativeLong(random), random.nextInt(1 << 30));
+            case 19 -> new LeaderQuestion(FROM, TO, randomLong(random), randomData(random));
+            case 20 ->
+                new LeaderAnswer(FROM, TO, randomLong(random), refusal, random.nextBoolean(), randomData(random));
             case 16 -> {
                 List<Part> parts = new ArrayList<>();
                 for (int count = random.nextInt(40), i = 0; i < count; i++) {
                     RaftMessage part = random.nextBoolean() ? heartbeat(random) : heartbeatReply(random, standing);
-                    parts.add(new Part(positive(random), part));
+                    parts.add(new Part(randomNonNegativeLong(random), part));
                 }
-                yield new HeartbeatBundle(FROM, TO, any(random), positive(random), parts);
+                yield new HeartbeatBundle(FROM, TO, randomLong(random), randomNonNegativeLong(random), parts);
             }
             default -> {
-                long offset = random.nextInt(5) == 0 ? -1 : positive(random);
-                yield new SnapshotChunk(FROM, TO, any(random), offset, data(random), random.nextInt());
+                long offset = random.nextInt(5) == 0 ? -1 : randomNonNegativeLong(random);
+                yield new SnapshotChunk(FROM, TO, randomLong(random), offset, randomData(random), random.nextInt());
             }
         };
     }
 
-    private static ByteBuffer data(Random random) {
+    private static ByteBuffer randomData(Random random) {
         byte[] data = new byte[random.nextInt(3000)];
         random.nextBytes(data);
         return ByteBuffer.wrap(data);
     }
 
     private static Heartbeat heartbeat(Random random) {
-        return new Heartbeat(FROM, TO, positive(random), positive(random), positive(random), any(random), any(random));
+        return new Heartbeat(
+                FROM,
+                TO,
+                randomNonNegativeLong(random),
+                randomNonNegativeLong(random),
+                randomNonNegativeLong(random),
+                randomLong(random),
+                randomLong(random));
     }
 
     private static HeartbeatReply heartbeatReply(Random random, Standing standing) {
         return new HeartbeatReply(
                 FROM,
                 TO,
-                positive(random),
-                positive(random),
-                any(random),
-                positive(random),
+                randomNonNegativeLong(random),
+                randomNonNegativeLong(random),
+                randomLong(random),
+                randomNonNegativeLong(random),
                 standing,
                 random.nextBoolean());
     }
 
-    private static AppendEntries append(Random random) {
+    private static AppendEntries randomAppendEntries(Random random) {
         long prevTerm = random.nextInt(100);
         long prevIndex = random.nextInt(3) == 0 ? 0 : random.nextInt(1_000_000);
         long term = prevTerm;
@@ -192,17 +202,18 @@ public final class Samples {
             term += random.nextInt(4) == 0 ? 1 : 0;
             byte[] payload = new byte[random.nextInt(4) == 0 ? 0 : random.nextInt(1000)];
             random.nextBytes(payload);
-            entries.add(Entry.proposal(EntryKind.COMMAND, any(random), any(random), ByteBuffer.wrap(payload))
-                    .stamp(term, prevIndex + i));
+            entries.add(
+                    Entry.proposal(EntryKind.COMMAND, randomLong(random), randomLong(random), ByteBuffer.wrap(payload))
+                            .stamp(term, prevIndex + i));
         }
         return new AppendEntries(
                 FROM,
                 TO,
                 term + random.nextInt(3),
                 new EntryId(prevTerm, prevIndex),
-                positive(random),
-                positive(random),
-                any(random),
+                randomNonNegativeLong(random),
+                randomNonNegativeLong(random),
+                randomLong(random),
                 entries);
     }
 
@@ -211,7 +222,7 @@ public final class Samples {
         for (int count = random.nextInt(5), i = 0; i < count; i++) {
             byte[] payload = new byte[random.nextInt(500)];
             random.nextBytes(payload);
-            proposals.add(Entry.proposal(EntryKind.COMMAND, any(random), i, ByteBuffer.wrap(payload)));
+            proposals.add(Entry.proposal(EntryKind.COMMAND, randomLong(random), i, ByteBuffer.wrap(payload)));
         }
         return proposals;
     }
@@ -231,7 +242,7 @@ public final class Samples {
         return Entry.proposal(EntryKind.COMMAND, source, sequence, bytes(payload));
     }
 
-    private static SnapshotMeta meta(long id, EntryId lastIncluded) {
+    private static SnapshotMeta snapshotMeta(long id, EntryId lastIncluded) {
         Configuration configuration = Configuration.ofVoters(
                 List.of(Member.of(1, "127.0.0.1:2380"), Member.of(2, "127.0.0.1:22380"), Member.of(3, "[::1]:32380")));
         return new SnapshotMeta(id, lastIncluded, configuration, 17, 1 << 20, 0x9ABCDEF0);
@@ -241,11 +252,11 @@ public final class Samples {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static long positive(Random random) {
-        return any(random) & Long.MAX_VALUE;
+    private static long randomNonNegativeLong(Random random) {
+        return randomLong(random) & Long.MAX_VALUE;
     }
 
-    private static long any(Random random) {
+    private static long randomLong(Random random) {
         return switch (random.nextInt(4)) {
             case 0 -> 0;
             case 1 -> random.nextInt(200);
@@ -255,7 +266,7 @@ public final class Samples {
     }
 
     /** Formats all contents of a message, so that two messages are equal if their texts are. */
-    public static String textOf(RaftMessage message) {
+    public static String describe(RaftMessage message) {
         if (message instanceof AppendEntries append) {
             return message + hex(append.entries());
         }
@@ -266,13 +277,13 @@ public final class Samples {
             return "SnapshotChunk " + chunk.from() + chunk.to() + " " + chunk.snapshotId() + " " + chunk.offset() + " "
                     + chunk.crc32c() + " " + hex(chunk.data());
         }
-        if (message instanceof LeaderQuestion question) {
-            return "LeaderQuestion " + question.from() + question.to() + " " + question.requestId() + " "
-                    + hex(question.content());
+        if (message instanceof LeaderQuestion request) {
+            return "LeaderQuestion " + request.from() + request.to() + " " + request.requestId() + " "
+                    + hex(request.content());
         }
-        if (message instanceof LeaderAnswer answer) {
-            return "LeaderAnswer " + answer.from() + answer.to() + " " + answer.requestId() + " " + answer.refusal()
-                    + answer.failed() + hex(answer.content());
+        if (message instanceof LeaderAnswer response) {
+            return "LeaderAnswer " + response.from() + response.to() + " " + response.requestId() + " "
+                    + response.refusal() + response.failed() + hex(response.content());
         }
         return message.toString();
     }

@@ -31,17 +31,17 @@ class SchemaTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void generated_code_reads_each_message_and_writes_the_same_bytes(long seed) throws Exception {
-        RaftMessage message = Samples.random(new Random(seed));
+        RaftMessage message = Samples.randomMessage(new Random(seed));
 
         io.fairlead.raft.netty.proto.Frame frame = parse(message);
 
-        assertThat(ByteBufUtil.hexDump(frame.toByteArray())).isEqualTo(ByteBufUtil.hexDump(body(message)));
+        assertThat(ByteBufUtil.hexDump(frame.toByteArray())).isEqualTo(ByteBufUtil.hexDump(encodeBody(message)));
     }
 
     @Test
-    void each_type_has_the_field_of_its_name_and_its_values_are_where_the_schema_says() throws Exception {
+    void message_types_and_field_numbers_match_schema() throws Exception {
         TreeSet<MessageCase> seen = new TreeSet<>();
-        for (RaftMessage message : Samples.fixed()) {
+        for (RaftMessage message : Samples.fixedMessages()) {
             io.fairlead.raft.netty.proto.Frame frame = parse(message);
             seen.add(frame.getMessageCase());
 
@@ -51,16 +51,16 @@ class SchemaTest {
         }
         assertThat(seen).hasSize(MessageCase.values().length - 1); // All cases except MESSAGE_NOT_SET.
 
-        assertThat(parse(Samples.fixed().get(0)).toString())
+        assertThat(parse(Samples.fixedMessages().get(0)).toString())
                 .contains("term: 7", "prev_term: 6", "prev_index: 40", "leader_commit: 39", "sent_at_nanos: -5");
-        assertThat(parse(Samples.fixed().get(1)).toString())
+        assertThat(parse(Samples.fixedMessages().get(1)).toString())
                 .contains("index: 40", "hint_term: 5", "hint_index: 33", "read_round: 12", "unsynced_nanos: 250000");
     }
 
     @Test
-    void enums_have_the_numbers_of_the_schema() {
-        assertSame(io.fairlead.raft.message.Refusal.values(), io.fairlead.raft.netty.proto.Refusal.values());
-        assertSame(InstallSnapshotReply.Status.values(), SnapshotStatus.values());
+    void enum_ordinals_match_schema() {
+        assertSameConstants(io.fairlead.raft.message.Refusal.values(), io.fairlead.raft.netty.proto.Refusal.values());
+        assertSameConstants(InstallSnapshotReply.Status.values(), SnapshotStatus.values());
         assertThat(io.fairlead.raft.netty.proto.HandshakeRefusal.values().length - 1) // Excludes UNRECOGNIZED.
                 .isEqualTo(HandshakeRefusal.OTHER.ordinal());
         for (HandshakeRefusal refusal : HandshakeRefusal.values()) {
@@ -71,7 +71,7 @@ class SchemaTest {
         }
     }
 
-    private static <P extends Enum<P> & ProtocolMessageEnum> void assertSame(Enum<?>[] ours, P[] generated) {
+    private static <P extends Enum<P> & ProtocolMessageEnum> void assertSameConstants(Enum<?>[] ours, P[] generated) {
         assertThat(Stream.of(ours).map(Enum::name).toList())
                 .isEqualTo(Stream.of(generated)
                         .map(Enum::name)
@@ -80,7 +80,7 @@ class SchemaTest {
     }
 
     @Test
-    void the_handshake_is_that_of_the_schema() throws Exception {
+    void handshake_encoding_matches_schema() throws Exception {
         Hello hello = new Hello(1, 3, 5, -7, 9, 11, -13, 2, "host:1");
         HelloReply reply = new HelloReply(HandshakeRefusal.WRONG_MEMBER, "why", 1, 5, -7, 9, 11, 1 << 26);
         ByteBuf helloBytes = Unpooled.buffer();
@@ -126,13 +126,13 @@ class SchemaTest {
                         frame -> assertThat(HandshakeCodec.decodeReply(frame)).isEqualTo(reply));
     }
 
-    private static byte[] body(RaftMessage message) {
+    private static byte[] encodeBody(RaftMessage message) {
         ByteBuf frame = Unpooled.buffer();
         new MessageEncoder().encode(5, message, 1 << 20, frame);
         return ByteBufUtil.getBytes(frame.slice(Wire.HEADER_BYTES, frame.readableBytes() - Wire.HEADER_BYTES));
     }
 
     private static io.fairlead.raft.netty.proto.Frame parse(RaftMessage message) throws InvalidProtocolBufferException {
-        return io.fairlead.raft.netty.proto.Frame.parseFrom(body(message));
+        return io.fairlead.raft.netty.proto.Frame.parseFrom(encodeBody(message));
     }
 }

@@ -3,7 +3,7 @@ package io.fairlead.bench.peers.aeron;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.logbuffer.Header;
-import io.fairlead.bench.embedded.EmbeddedGroup.Done;
+import io.fairlead.bench.embedded.EmbeddedGroup.ProposalListener;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +18,8 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
     private static final int SLOTS = 1 << 14;
     private static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
-    private final @Nullable Done[] underWay = new @Nullable Done[SLOTS];
+    private final Queue<QueuedProposal> waiting = new ConcurrentLinkedQueue<>();
+    private final @Nullable ProposalListener[] inFlight = new @Nullable ProposalListener[SLOTS];
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1 << 16]);
     private final IdleStrategy idle = new BackoffIdleStrategy();
     private final Thread thread = new Thread(this, "aeron-bench-client");
@@ -28,7 +28,7 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
     private volatile boolean connected;
     private long correlation;
 
-    private record Waiting(byte[] command, Done done) {}
+    private record QueuedProposal(byte[] command, ProposalListener done) {}
 
     AeronClient(AeronCluster.Context context) {
         this.context = context.egressListener(this);
@@ -40,8 +40,8 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
         return connected;
     }
 
-    void propose(byte[] command, Done done) {
-        waiting.add(new Waiting(command, done));
+    void propose(byte[] command, ProposalListener done) {
+        waiting.add(new QueuedProposal(command, done));
     }
 
     @Override
@@ -51,7 +51,7 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
             long keepAliveAt = System.nanoTime();
             while (!closed) {
                 int work = cluster.pollEgress();
-                for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+                for (QueuedProposal next = waiting.poll(); next != null; next = waiting.poll()) {
                     work++;
                     send(cluster, next);
                 }
@@ -65,9 +65,9 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
         }
     }
 
-    private void send(AeronCluster cluster, Waiting next) {
+    private void send(AeronCluster cluster, QueuedProposal next) {
         long id = correlation++;
-        underWay[(int) (id % SLOTS)] = next.done;
+        inFlight[(int) (id % SLOTS)] = next.done;
         buffer.putBytes(0, next.command);
         buffer.putLong(0, id);
         while (cluster.offer(buffer, 0, next.command.length) < 0 && !closed) {
@@ -77,12 +77,12 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
 
     @Override
     public void onMessage(
-            long clusterSessionId, long timestamp, DirectBuffer answer, int offset, int length, Header header) {
-        int slot = (int) (answer.getLong(offset) % SLOTS);
-        Done done = underWay[slot];
-        underWay[slot] = null;
+            long clusterSessionId, long timestamp, DirectBuffer response, int offset, int length, Header header) {
+        int slot = (int) (response.getLong(offset) % SLOTS);
+        ProposalListener done = inFlight[slot];
+        inFlight[slot] = null;
         if (done != null) {
-            done.applied();
+            done.appliedCounts();
         }
     }
 

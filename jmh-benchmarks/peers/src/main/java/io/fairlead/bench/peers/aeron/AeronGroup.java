@@ -11,7 +11,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.fairlead.bench.embedded.EmbeddedGroup;
-import io.fairlead.bench.peers.Await;
+import io.fairlead.bench.peers.LeaderFinder;
 import io.fairlead.bench.peers.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public final class AeronGroup implements EmbeddedGroup {
 
     @Override
     public void start(Variant variant, Path directory) throws IOException, InterruptedException, TimeoutException {
-        int[] ports = Ports.free(MEMBERS * PORTS);
+        int[] ports = Ports.findFreePorts(MEMBERS * PORTS);
         StringBuilder members = new StringBuilder();
         StringBuilder ingress = new StringBuilder();
         for (int i = 0; i < MEMBERS; i++) {
@@ -70,13 +70,13 @@ public final class AeronGroup implements EmbeddedGroup {
             firstDriver = i == 0 ? name : firstDriver;
             launch(i, members.toString(), name, directory.resolve("m" + i).toFile(), ports, syncLevel(variant));
         }
-        AeronClient talker = new AeronClient(new AeronCluster.Context()
+        AeronClient newClient = new AeronClient(new AeronCluster.Context()
                 .aeronDirectoryName(firstDriver)
                 .ingressChannel("aeron:udp")
                 .ingressEndpoints(ingress.toString())
                 .egressChannel("aeron:udp?endpoint=127.0.0.1:0"));
-        client = talker;
-        Await.leader(1, i -> talker.isConnected());
+        client = newClient;
+        LeaderFinder.awaitLeader(1, i -> newClient.isConnected());
     }
 
     private void launch(int number, String members, String driver, File home, int[] ports, int syncLevel) {
@@ -121,14 +121,14 @@ public final class AeronGroup implements EmbeddedGroup {
     }
 
     @Override
-    public void propose(byte[] command, Done done) {
+    public void propose(byte[] command, ProposalListener done) {
         if (client != null) {
             client.propose(command, done);
         }
     }
 
     @Override
-    public long[] applied() {
+    public long[] appliedCounts() {
         return services.stream().mapToLong(service -> service.count).toArray();
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts commands, and responds to each with its first eight bytes. */
 final class CountingService implements ClusteredService {
-    private static final int ANSWER_BYTES = 8;
+    private static final int RESPONSE_BYTES = 8;
 
     volatile long count;
     private @Nullable IdleStrategy idle;
@@ -35,7 +35,7 @@ final class CountingService implements ClusteredService {
         if (session == null || idle == null) {
             return;
         }
-        while (session.offer(buffer, offset, ANSWER_BYTES) < 0 && !session.isClosing()) {
+        while (session.offer(buffer, offset, RESPONSE_BYTES) < 0 && !session.isClosing()) {
             idle.idle();
         }
     }

@@ -11,7 +11,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.fairlead.bench.embedded.EmbeddedGroup;
-import io.fairlead.bench.peers.Await;
+import io.fairlead.bench.peers.LeaderFinder;
 import io.fairlead.bench.peers.Ports;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ public final class JRaftGroup implements EmbeddedGroup {
     @Override
     public void start(Variant variant, Path directory) throws IOException, InterruptedException, TimeoutException {
         List<PeerId> peers = new ArrayList<>();
-        for (int port : Ports.free(MEMBERS)) {
+        for (int port : Ports.findFreePorts(MEMBERS)) {
             peers.add(new PeerId("127.0.0.1", port));
         }
         for (int i = 0; i < MEMBERS; i++) {
@@ -61,23 +61,24 @@ public final class JRaftGroup implements EmbeddedGroup {
             services.add(service);
             counters.add(counter);
         }
-        leader = Await.leader(MEMBERS, i -> nodes.get(i).isLeader());
+        leader = LeaderFinder.awaitLeader(MEMBERS, i -> nodes.get(i).isLeader());
     }
 
     @Override
-    public void propose(byte[] command, Done done) {
+    public void propose(byte[] command, ProposalListener done) {
         nodes.get(leader).apply(new Task(ByteBuffer.wrap(command), status -> {
             if (status.isOk()) {
-                done.applied();
+                done.appliedCounts();
             } else {
-                leader = Await.orElse(leader, MEMBERS, i -> nodes.get(i).isLeader(false));
-                done.failed(new IOException(status.toString()));
+                leader = LeaderFinder.findLeaderOrElse(
+                        leader, MEMBERS, i -> nodes.get(i).isLeader(false));
+                done.onFailed(new IOException(status.toString()));
             }
         }));
     }
 
     @Override
-    public long[] applied() {
+    public long[] appliedCounts() {
         return counters.stream().mapToLong(counter -> counter.count).toArray();
     }
 

@@ -1,7 +1,7 @@
 package io.fairlead.bench.peers.microraft;
 
 import io.fairlead.bench.embedded.EmbeddedGroup;
-import io.fairlead.bench.peers.Await;
+import io.fairlead.bench.peers.LeaderFinder;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.model.message.RaftMessage;
@@ -58,7 +58,7 @@ public final class MicroRaftGroup implements EmbeddedGroup {
                     .setGroupId("bench")
                     .setLocalEndpoint(endpoints.get(i))
                     .setInitialGroupMembers(endpoints)
-                    .setTransport(new Direct(reachable))
+                    .setTransport(new DirectTransport(reachable))
                     .setStateMachine(counter);
             if (variant == Variant.LOG) {
                 builder.setStore(new PlainFileStore(directory.resolve("m" + i)));
@@ -69,28 +69,28 @@ public final class MicroRaftGroup implements EmbeddedGroup {
             reachable.put(endpoints.get(i), node);
         }
         nodes.forEach(RaftNode::start);
-        leader = Await.leader(MEMBERS, this::leads);
+        leader = LeaderFinder.awaitLeader(MEMBERS, this::isLeader);
     }
 
-    private boolean leads(int number) {
+    private boolean isLeader(int number) {
         RaftNode node = nodes.get(number);
         return node.getLocalEndpoint().equals(node.getTerm().getLeaderEndpoint());
     }
 
     @Override
-    public void propose(byte[] command, Done done) {
+    public void propose(byte[] command, ProposalListener done) {
         nodes.get(leader).replicate(command).whenComplete((ordered, failure) -> {
             if (failure == null) {
-                done.applied();
+                done.appliedCounts();
             } else {
-                leader = Await.orElse(leader, MEMBERS, this::leads);
-                done.failed(failure);
+                leader = LeaderFinder.findLeaderOrElse(leader, MEMBERS, this::isLeader);
+                done.onFailed(failure);
             }
         });
     }
 
     @Override
-    public long[] applied() {
+    public long[] appliedCounts() {
         return counters.stream().mapToLong(counter -> counter.count).toArray();
     }
 
@@ -100,7 +100,7 @@ public final class MicroRaftGroup implements EmbeddedGroup {
     }
 
     /** Calls the other member on the sender's thread. */
-    private record Direct(Map<RaftEndpoint, RaftNode> reachable) implements Transport {
+    private record DirectTransport(Map<RaftEndpoint, RaftNode> reachable) implements Transport {
         @Override
         public void send(RaftEndpoint target, RaftMessage message) {
             RaftNode node = reachable.get(target);

@@ -1,7 +1,7 @@
 package io.fairlead.bench.peers.ratis;
 
 import io.fairlead.bench.embedded.EmbeddedGroup;
-import io.fairlead.bench.peers.Await;
+import io.fairlead.bench.peers.LeaderFinder;
 import io.fairlead.bench.peers.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ public final class RatisGroup implements EmbeddedGroup {
 
     @Override
     public void start(Variant variant, Path directory) throws IOException, InterruptedException, TimeoutException {
-        int[] ports = Ports.free(MEMBERS);
+        int[] ports = Ports.findFreePorts(MEMBERS);
         List<RaftPeer> peers = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
             peers.add(RaftPeer.newBuilder()
@@ -82,10 +82,10 @@ public final class RatisGroup implements EmbeddedGroup {
             servers.add(server);
             counters.add(counter);
         }
-        leader = Await.leader(MEMBERS, this::leads);
+        leader = LeaderFinder.awaitLeader(MEMBERS, this::isLeader);
     }
 
-    private boolean leads(int number) {
+    private boolean isLeader(int number) {
         try {
             return servers.get(number).getDivision(groupId).getInfo().isLeaderReady();
         } catch (IOException e) {
@@ -94,7 +94,7 @@ public final class RatisGroup implements EmbeddedGroup {
     }
 
     @Override
-    public void propose(byte[] command, Done done) {
+    public void propose(byte[] command, ProposalListener done) {
         RaftServer server = servers.get(leader);
         ByteString content = UnsafeByteOperations.unsafeWrap(command);
         RaftClientRequest request = RaftClientRequest.newBuilder()
@@ -106,29 +106,29 @@ public final class RatisGroup implements EmbeddedGroup {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            server.submitClientRequestAsync(request).whenComplete((reply, failure) -> told(reply, failure, done));
+            server.submitClientRequestAsync(request).whenComplete((reply, failure) -> onResponse(reply, failure, done));
         } catch (IOException e) {
-            failed(done, e);
+            failProposal(done, e);
         }
     }
 
-    private void told(RaftClientReply reply, Throwable failure, Done done) {
+    private void onResponse(RaftClientReply reply, Throwable failure, ProposalListener done) {
         if (failure != null) {
-            failed(done, failure);
+            failProposal(done, failure);
         } else if (reply.isSuccess()) {
-            done.applied();
+            done.appliedCounts();
         } else {
-            failed(done, reply.getException());
+            failProposal(done, reply.getException());
         }
     }
 
-    private void failed(Done done, Throwable cause) {
-        leader = Await.orElse(leader, MEMBERS, this::leads);
-        done.failed(cause);
+    private void failProposal(ProposalListener done, Throwable cause) {
+        leader = LeaderFinder.findLeaderOrElse(leader, MEMBERS, this::isLeader);
+        done.onFailed(cause);
     }
 
     @Override
-    public long[] applied() {
+    public long[] appliedCounts() {
         return counters.stream().mapToLong(counter -> counter.count).toArray();
     }
 

@@ -52,7 +52,7 @@ public final class CallException extends CommandException {
      * Returns whether the request may be retried at another member: it was never sent, or it is idempotent and the
      * member is unavailable.
      */
-    public boolean canFailOver(boolean mayRepeat) {
-        return !wasSent || (mayRepeat && status == GrpcStatus.UNAVAILABLE);
+    public boolean canFailOver(boolean isIdempotent) {
+        return !wasSent || (isIdempotent && status == GrpcStatus.UNAVAILABLE);
     }
 }

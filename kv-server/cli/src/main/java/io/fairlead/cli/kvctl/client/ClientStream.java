@@ -47,11 +47,11 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
     private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     private final CompositeByteBuf unread = Unpooled.compositeBuffer(Integer.MAX_VALUE);
     private @Nullable ChannelHandlerContext context;
-    private boolean isAsked;
+    private boolean isReadRequested;
     private boolean hasEnded;
 
     /** The final status of a call, queued after its last response. */
-    private record End(GrpcStatus status, String reason) {}
+    private record FinalStatus(GrpcStatus status, String reason) {}
 
     ClientStream(Endpoint endpoint, Parser<A> parser) {
         this.endpoint = endpoint;
@@ -76,7 +76,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
     }
 
     /** Half-closes the call, which signals that the client sends no more messages. */
-    public void end() {
+    public void halfClose() {
         Future<?> unused = context().writeAndFlush(new DefaultHttp2DataFrame(Unpooled.EMPTY_BUFFER, true));
     }
 
@@ -103,7 +103,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
             if (next == null) {
                 throw new CallException(endpoint, GrpcStatus.DEADLINE_EXCEEDED, "no response within the timeout", true);
             }
-            if (next instanceof End end) {
+            if (next instanceof FinalStatus end) {
                 received.add(end);
                 if (end.status == GrpcStatus.OK) {
                     return null;
@@ -118,7 +118,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
     }
 
     private void requestRead() {
-        isAsked = true;
+        isReadRequested = true;
         context().read();
     }
 
@@ -128,12 +128,13 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
             unread.addComponent(true, data.content().retain());
             decodeMessages();
             if (data.isEndStream()) {
-                end(GrpcStatus.UNAVAILABLE, "the response ended without a gRPC status");
+                completeWithStatus(GrpcStatus.UNAVAILABLE, "the response ended without a gRPC status");
             }
         } else if (frame instanceof Http2HeadersFrame headers) {
             onHeaders(headers.headers(), headers.isEndStream());
         } else if (frame instanceof Http2ResetFrame reset) {
-            end(GrpcStatus.UNAVAILABLE, "the member reset the stream: " + Http2Error.valueOf(reset.errorCode()));
+            completeWithStatus(
+                    GrpcStatus.UNAVAILABLE, "the member reset the stream: " + Http2Error.valueOf(reset.errorCode()));
         }
     }
 
@@ -145,9 +146,9 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
             try (ByteBufInputStream message = new ByteBufInputStream(unread, size)) {
                 received.add(parser.parseFrom(message));
             } catch (InvalidProtocolBufferException e) {
-                end(GrpcStatus.INTERNAL, "cannot parse the response: " + e.getMessage());
+                completeWithStatus(GrpcStatus.INTERNAL, "cannot parse the response: " + e.getMessage());
             }
-            isAsked = false;
+            isReadRequested = false;
         }
         unread.discardReadComponents();
     }
@@ -158,10 +159,11 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
             CharSequence message = headers.get("grpc-message");
             GrpcStatus code = GrpcStatus.valueOf(Integer.parseInt(status.toString()));
             String reason = message == null ? "" : percentDecode(message.toString());
-            end(code == null ? GrpcStatus.UNKNOWN : code, reason.isEmpty() ? String.valueOf(code) : reason);
+            completeWithStatus(
+                    code == null ? GrpcStatus.UNKNOWN : code, reason.isEmpty() ? String.valueOf(code) : reason);
         } else if (isLast
                 || !String.valueOf(headers.get(HttpHeaderNames.CONTENT_TYPE)).startsWith("application/grpc")) {
-            end(
+            completeWithStatus(
                     GrpcStatus.UNAVAILABLE,
                     "the endpoint does not serve the etcd gRPC API: it returned HTTP " + headers.status());
         }
@@ -172,30 +174,30 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
         return QueryStringDecoder.decodeComponent(message.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    private void end(GrpcStatus status, String reason) {
+    private void completeWithStatus(GrpcStatus status, String reason) {
         if (!hasEnded) {
             hasEnded = true;
-            received.add(new End(status, reason));
+            received.add(new FinalStatus(status, reason));
         }
     }
 
     /** Keeps reading until the requested message is complete, because it may span several reads. */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (isAsked && !hasEnded) {
+        if (isReadRequested && !hasEnded) {
             ctx.read();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        end(GrpcStatus.UNAVAILABLE, "the connection was lost");
+        completeWithStatus(GrpcStatus.UNAVAILABLE, "the connection was lost");
         unread.release();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        end(GrpcStatus.UNAVAILABLE, "the connection was lost: " + cause.getMessage());
+        completeWithStatus(GrpcStatus.UNAVAILABLE, "the connection was lost: " + cause.getMessage());
     }
 
     /** Cancels the call by resetting its stream. */

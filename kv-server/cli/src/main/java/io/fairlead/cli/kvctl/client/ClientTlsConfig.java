@@ -29,10 +29,10 @@ public record ClientTlsConfig(
         boolean encryptsByDefault) {
     /** Returns the TLS context for an endpoint, or null if the connection uses plaintext. */
     @Nullable SslContext contextFor(Endpoint endpoint) {
-        boolean isAskedFor = endpoint.scheme().isEmpty()
+        boolean usesTls = endpoint.scheme().isEmpty()
                 ? encryptsByDefault || caFile != null || certificate != null
                 : endpoint.scheme().equals("https");
-        return isAskedFor ? buildContext() : null;
+        return usesTls ? buildContext() : null;
     }
 
     private SslContext buildContext() {

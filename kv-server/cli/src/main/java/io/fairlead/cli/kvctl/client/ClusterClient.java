@@ -51,7 +51,7 @@ public final class ClusterClient implements AutoCloseable {
      * @param timeout the timeout for one command
      * @param keepAliveTime the interval between keepalive pings
      * @param keepAliveTimeout the timeout for the response to a ping
-     * @param journal receives a debug message for each call
+     * @param debugLog receives a debug message for each call
      */
     public record Config(
             List<Endpoint> endpoints,
@@ -62,7 +62,7 @@ public final class ClusterClient implements AutoCloseable {
             Duration timeout,
             Duration keepAliveTime,
             Duration keepAliveTimeout,
-            Consumer<String> journal) {}
+            Consumer<String> debugLog) {}
 
     /** A user name and password. */
     public record Credentials(String name, String password) {}
@@ -81,34 +81,36 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Sends an idempotent request, and fails over if the member is unavailable. */
-    public <A> A read(String method, MessageLite request, Parser<A> answer) {
-        return call(method, request, answer, config.timeout().toNanos(), true);
+    public <A> A read(String method, MessageLite request, Parser<A> parser) {
+        return call(method, request, parser, config.timeout().toNanos(), true);
     }
 
     /** Sends a write at most once. Fails over only if the request was not sent. */
-    public <A> A write(String method, MessageLite request, Parser<A> answer) {
-        return write(method, request, answer, Duration.ZERO);
+    public <A> A write(String method, MessageLite request, Parser<A> parser) {
+        return write(method, request, parser, Duration.ZERO);
     }
 
     /** Sends a slow write at most once, with {@code extraTimeout} added to the command timeout. */
-    public <A> A write(String method, MessageLite request, Parser<A> answer, Duration longer) {
-        return call(method, request, answer, config.timeout().plus(longer).toNanos(), false);
+    public <A> A write(String method, MessageLite request, Parser<A> parser, Duration extraTimeout) {
+        return call(method, request, parser, config.timeout().plus(extraTimeout).toNanos(), false);
     }
 
     /**
      * Sends a request that may block indefinitely. It must be idempotent, because it is retried if the member fails.
      */
-    public <A> A callWithoutTimeout(String method, MessageLite request, Parser<A> answer) {
-        return call(method, request, answer, FOREVER_NANOS, true);
+    public <A> A callWithoutTimeout(String method, MessageLite request, Parser<A> parser) {
+        return call(method, request, parser, FOREVER_NANOS, true);
     }
 
-    private <A> A call(String method, MessageLite request, Parser<A> answer, long nanos, boolean mayRepeat) {
+    private <A> A call(String method, MessageLite request, Parser<A> response, long nanos, boolean isIdempotent) {
         long deadline = System.nanoTime() + nanos;
         for (int failures = 1; ; failures++) {
             try {
-                return call(preferredEndpoint(), method, request, answer, deadline - System.nanoTime());
+                return call(preferredEndpoint(), method, request, response, deadline - System.nanoTime());
             } catch (CallException e) {
-                if (failures >= endpoints().size() || !e.canFailOver(mayRepeat) || deadline - System.nanoTime() <= 0) {
+                if (failures >= endpoints().size()
+                        || !e.canFailOver(isIdempotent)
+                        || deadline - System.nanoTime() <= 0) {
                     throw e;
                 }
                 failOver();
@@ -126,13 +128,13 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Sends a request to a specific member, without failover. */
-    public <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> answer) {
-        return callMember(endpoint, method, request, answer, config.timeout());
+    public <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> parser) {
+        return callMember(endpoint, method, request, parser, config.timeout());
     }
 
     /** Sends a request to a specific member with the given timeout, without failover. */
-    <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> answer, Duration timeout) {
-        return call(endpoint, method, request, answer, timeout.toNanos());
+    <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, Duration timeout) {
+        return call(endpoint, method, request, parser, timeout.toNanos());
     }
 
     private <A> A call(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, long nanos) {
@@ -141,29 +143,29 @@ public final class ClusterClient implements AutoCloseable {
         if (millis <= LONGEST_TIMEOUT_MILLIS) {
             metadata.put("grpc-timeout", millis + "m");
         }
-        config.journal().accept(method + " at " + endpoint);
+        config.debugLog().accept(method + " at " + endpoint);
         ClientStream<A> stream = connection(endpoint).startCall(method, parser, metadata);
         stream.send(request);
-        stream.end();
-        A answer = stream.next(nanos);
-        if (answer == null) {
+        stream.halfClose();
+        A response = stream.next(nanos);
+        if (response == null) {
             throw new CallException(
                     endpoint,
                     GrpcStatus.INTERNAL,
                     "the response is empty: the endpoint ended the call without a message",
                     true);
         }
-        return answer;
+        return response;
     }
 
     /**
      * Opens a streaming call at any reachable member. The stream fails instead of stalling if that member loses its
      * leader.
      */
-    public <A> ClientStream<A> openStream(String method, Parser<A> answers) {
+    public <A> ClientStream<A> openStream(String method, Parser<A> parser) {
         for (int failures = 1; ; failures++) {
             try {
-                return openStream(preferredEndpoint(), method, answers);
+                return openStream(preferredEndpoint(), method, parser);
             } catch (CallException e) {
                 if (failures >= endpoints().size() || !e.canFailOver(true)) {
                     throw e;
@@ -174,14 +176,14 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Opens a streaming call at a specific member, without failover. */
-    <A> ClientStream<A> openStream(Endpoint endpoint, String method, Parser<A> answers) {
+    <A> ClientStream<A> openStream(Endpoint endpoint, String method, Parser<A> parser) {
         Map<String, String> metadata = metadata(endpoint);
         // A snapshot must work without a leader, because it is needed to recover from quorum loss.
         if (!method.equals("etcdserverpb.Maintenance/Snapshot")) {
             metadata.put("hasleader", "true");
         }
-        config.journal().accept(method + " at " + endpoint + " (stream opened)");
-        return connection(endpoint).startCall(method, answers, metadata);
+        config.debugLog().accept(method + " at " + endpoint + " (stream opened)");
+        return connection(endpoint).startCall(method, parser, metadata);
     }
 
     private Map<String, String> metadata(Endpoint endpoint) {
@@ -207,10 +209,10 @@ public final class ClusterClient implements AutoCloseable {
                 .setName(user.name())
                 .setPassword(user.password())
                 .build());
-        call.end();
+        call.halfClose();
         try {
-            AuthenticateResponse answer = call.next(config.timeout().toNanos());
-            return answer == null ? "" : answer.getToken();
+            AuthenticateResponse response = call.next(config.timeout().toNanos());
+            return response == null ? "" : response.getToken();
         } catch (CallException e) {
             if (e.reason().contains("authentication is not enabled")) {
                 return "";

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads all changes to a key range that have not been compacted. */
 public final class HistoryReader {
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long POLL_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long OLDEST = 1;
 
     private HistoryReader() {}
@@ -25,12 +25,12 @@ public final class HistoryReader {
      * revision.
      */
     public static void read(ClusterClient client, RequestRange range, Consumer<Event> events) {
-        RangeRequest any = RangeRequest.newBuilder()
+        RangeRequest countRequest = RangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setCountOnly(true)
                 .build();
-        long newest = client.read("etcdserverpb.KV/Range", any, RangeResponse.parser())
+        long newest = client.read("etcdserverpb.KV/Range", countRequest, RangeResponse.parser())
                 .getHeader()
                 .getRevision();
         long from = OLDEST;
@@ -82,7 +82,7 @@ public final class HistoryReader {
      */
     private static @Nullable WatchResponse pollResponse(ClientStream<WatchResponse> watch) {
         try {
-            return watch.next(PATIENCE_NANOS);
+            return watch.next(POLL_TIMEOUT_NANOS);
         } catch (CallException e) {
             if (e.status() == GrpcStatus.DEADLINE_EXCEEDED) {
                 return null;

@@ -44,7 +44,7 @@ public final class HttpApiClient {
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
-    private final ClusterClient.Config access;
+    private final ClusterClient.Config config;
     private final Map<Endpoint, HttpClient> clients = new HashMap<>();
     private boolean hasUnknownOutcome;
 
@@ -52,8 +52,8 @@ public final class HttpApiClient {
     private record Request(
             String method, String path, byte[] body, String type, Duration timeout, BodyHandler<String> handler) {}
 
-    public HttpApiClient(ClusterClient.Config access) {
-        this.access = access;
+    public HttpApiClient(ClusterClient.Config config) {
+        this.config = config;
     }
 
     /** Encodes a segment of a path, or a value in a query. */
@@ -63,7 +63,7 @@ public final class HttpApiClient {
 
     /** Returns the JSON response of the first member that serves the path, or empty if none does, as with etcd. */
     public Optional<JsonNode> get(String path) {
-        for (Endpoint endpoint : access.endpoints()) {
+        for (Endpoint endpoint : config.endpoints()) {
             try {
                 HttpResponse<String> response = exchange(endpoint, jsonRequest("GET", path, null));
                 if (response.statusCode() == 401 || response.statusCode() == 403) {
@@ -96,7 +96,7 @@ public final class HttpApiClient {
      *
      * @param isRepeatable false to fail as soon as an attempt may have been applied
      */
-    public JsonNode sendLong(String method, String path, byte[] body, boolean isRepeatable) {
+    public JsonNode sendWithLongTimeout(String method, String path, byte[] body, boolean isRepeatable) {
         return parse(send(
                 new Request(method, path, body, "application/zip", longTimeout(), HttpResponse.BodyHandlers.ofString()),
                 isRepeatable));
@@ -104,7 +104,7 @@ public final class HttpApiClient {
 
     /** Like {@link #send}, for one of many large requests. It waits long enough to outlast an election under load. */
     public JsonNode postBytes(String path, byte[] body) {
-        Duration timeout = access.timeout().compareTo(BATCH_TIMEOUT) > 0 ? access.timeout() : BATCH_TIMEOUT;
+        Duration timeout = config.timeout().compareTo(BATCH_TIMEOUT) > 0 ? config.timeout() : BATCH_TIMEOUT;
         Request request = new Request(
                 "POST", path, body, "application/octet-stream", timeout, HttpResponse.BodyHandlers.ofString());
         return parse(send(request, true, timeout));
@@ -127,13 +127,13 @@ public final class HttpApiClient {
      * @param path the request path, which must already have a query string
      * @throws CallException if a member rejects the request
      */
-    public void follow(String path, long revision, Consumer<JsonNode> listener) {
-        EventLines events = new EventLines(revision, listener);
+    public void streamEvents(String path, long revision, Consumer<JsonNode> listener) {
+        ServerSentEventParser events = new ServerSentEventParser(revision, listener);
         BodyHandler<String> handler = info -> info.statusCode() == 200
                 ? BodySubscribers.fromLineSubscriber(events, any -> "", StandardCharsets.UTF_8, null)
                 : BodySubscribers.ofString(StandardCharsets.UTF_8);
-        for (int turn = 0; ; turn = (turn + 1) % access.endpoints().size()) {
-            Endpoint endpoint = access.endpoints().get(turn);
+        for (int turn = 0; ; turn = (turn + 1) % config.endpoints().size()) {
+            Endpoint endpoint = config.endpoints().get(turn);
             try {
                 HttpResponse<String> response = exchange(
                         endpoint,
@@ -142,30 +142,30 @@ public final class HttpApiClient {
                                 path + "&from=" + (events.lastId() + 1),
                                 new byte[0],
                                 EVENTS,
-                                access.timeout(),
+                                config.timeout(),
                                 handler));
                 if (response.statusCode() != 200 && !isUnavailable(response)) {
-                    throw failure(endpoint, response);
+                    throw toCallException(endpoint, response);
                 }
             } catch (IOException e) {
-                access.journal().accept(endpoint + ": " + describe(e));
+                config.debugLog().accept(endpoint + ": " + describe(e));
             }
             Sleeps.sleepMillis(RETRY_PAUSE_MILLIS);
         }
     }
 
     private Duration longTimeout() {
-        return access.timeout().compareTo(LONG_TIMEOUT) > 0 ? access.timeout() : LONG_TIMEOUT;
+        return config.timeout().compareTo(LONG_TIMEOUT) > 0 ? config.timeout() : LONG_TIMEOUT;
     }
 
     private Request jsonRequest(String method, String path, @Nullable JsonNode body) {
         byte[] bytes = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
         return new Request(
-                method, path, bytes, "application/json", access.timeout(), HttpResponse.BodyHandlers.ofString());
+                method, path, bytes, "application/json", config.timeout(), HttpResponse.BodyHandlers.ofString());
     }
 
     private HttpResponse<String> send(Request request, boolean isRepeatable) {
-        return send(request, isRepeatable, access.timeout());
+        return send(request, isRepeatable, config.timeout());
     }
 
     private HttpResponse<String> send(Request request, boolean isRepeatable, Duration retryTime) {
@@ -174,17 +174,17 @@ public final class HttpApiClient {
         while (true) {
             CallException unavailable = null;
             CallException unreachable = null;
-            for (Endpoint endpoint : access.endpoints()) {
+            for (Endpoint endpoint : config.endpoints()) {
                 try {
                     HttpResponse<String> response = exchange(endpoint, request);
                     if (response.statusCode() / 100 == 2) {
                         return response;
                     }
                     if (!isUnavailable(response)) {
-                        throw failure(endpoint, response);
+                        throw toCallException(endpoint, response);
                     }
                     hasUnknownOutcome |= response.statusCode() != 503;
-                    unavailable = failure(endpoint, response);
+                    unavailable = toCallException(endpoint, response);
                     if (hasUnknownOutcome && !isRepeatable) {
                         throw unavailable;
                     }
@@ -216,7 +216,7 @@ public final class HttpApiClient {
         return response.statusCode() >= 500 && response.statusCode() != 507;
     }
 
-    private static CallException failure(Endpoint endpoint, HttpResponse<String> response) {
+    private static CallException toCallException(Endpoint endpoint, HttpResponse<String> response) {
         int status = response.statusCode();
         String error = parse(response).path("error").asText("");
         if (status == 404 && (error.isEmpty() || error.startsWith("path not found"))) {
@@ -259,7 +259,7 @@ public final class HttpApiClient {
     }
 
     private HttpResponse<String> exchange(Endpoint endpoint, Request call) throws IOException {
-        SslContext tls = access.encryption().contextFor(endpoint);
+        SslContext tls = config.encryption().contextFor(endpoint);
         URI address = URI.create(
                 (tls == null ? "http://" : "https://") + endpoint.host() + ":" + endpoint.port() + call.path);
         HttpRequest.Builder request = HttpRequest.newBuilder(address).timeout(call.timeout);
@@ -271,14 +271,14 @@ public final class HttpApiClient {
         if (call.type.equals(EVENTS)) {
             request.header("Accept", EVENTS);
         }
-        ClusterClient.Credentials user = access.user();
-        if (access.apiToken() != null) {
-            request.header("Authorization", "Bearer " + access.apiToken());
+        ClusterClient.Credentials user = config.user();
+        if (config.apiToken() != null) {
+            request.header("Authorization", "Bearer " + config.apiToken());
         } else if (user != null) {
             byte[] login = (user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
             request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
         }
-        access.journal().accept(call.method + " " + call.path + " at " + endpoint);
+        config.debugLog().accept(call.method + " " + call.path + " at " + endpoint);
         try {
             return clients.computeIfAbsent(endpoint, any -> newClient(tls)).send(request.build(), call.handler);
         } catch (InterruptedException e) {
@@ -288,7 +288,7 @@ public final class HttpApiClient {
     }
 
     private HttpClient newClient(@Nullable SslContext tls) {
-        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(access.dialTimeout());
+        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(config.dialTimeout());
         if (tls instanceof JdkSslContext java) {
             client.sslContext(java.context());
         } else if (tls == null) {

@@ -56,9 +56,9 @@ final class MemberConnection implements AutoCloseable {
      * @param tls the TLS context, or null for plaintext
      * @throws CallException if the endpoint is unreachable or does not support HTTP/2
      */
-    static MemberConnection open(EventLoopGroup loop, Endpoint endpoint, @Nullable SslContext tls, Config access) {
-        Duration timeout = access.dialTimeout();
-        SettingsAwaiter greeting = new SettingsAwaiter();
+    static MemberConnection open(EventLoopGroup loop, Endpoint endpoint, @Nullable SslContext tls, Config config) {
+        Duration timeout = config.dialTimeout();
+        SettingsAwaiter settingsAwaiter = new SettingsAwaiter();
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
@@ -78,15 +78,15 @@ final class MemberConnection implements AutoCloseable {
                         opened.pipeline()
                                 .addLast(
                                         http2,
-                                        greeting,
-                                        new PingHandler(access.keepAliveTime(), access.keepAliveTimeout()),
+                                        settingsAwaiter,
+                                        new PingHandler(config.keepAliveTime(), config.keepAliveTimeout()),
                                         new Http2MultiplexHandler(new InboundStreamRejector()));
                     }
                 });
         try {
             Channel channel =
                     bootstrap.connect(endpoint.host(), endpoint.port()).sync().channel();
-            greeting.heard.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            settingsAwaiter.settingsReceived.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return new MemberConnection(endpoint, tls == null ? "http" : "https", channel);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -120,26 +120,26 @@ final class MemberConnection implements AutoCloseable {
 
     /** Waits for the server's initial SETTINGS frame, which confirms that the endpoint supports HTTP/2. */
     private static final class SettingsAwaiter extends ChannelInboundHandlerAdapter {
-        private final CompletableFuture<Boolean> heard = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> settingsReceived = new CompletableFuture<>();
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object frame) {
             if (frame instanceof Http2SettingsFrame) {
-                heard.complete(true);
+                settingsReceived.complete(true);
             }
             ctx.fireChannelRead(frame);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            heard.completeExceptionally(new ConnectException(
+            settingsReceived.completeExceptionally(new ConnectException(
                     "connection closed by the endpoint: it may require TLS, or not be a client port"));
             ctx.fireChannelInactive();
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            heard.completeExceptionally(cause);
+            settingsReceived.completeExceptionally(cause);
             Future<?> unused = ctx.close();
         }
     }
@@ -167,7 +167,7 @@ final class MemberConnection implements AutoCloseable {
      * @param method the full method name, such as {@code etcdserverpb.KV/Range}
      * @param metadata additional request headers
      */
-    <A> ClientStream<A> startCall(String method, Parser<A> answers, Map<String, String> metadata) {
+    <A> ClientStream<A> startCall(String method, Parser<A> parser, Map<String, String> metadata) {
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
                 .scheme(scheme)
@@ -177,7 +177,7 @@ final class MemberConnection implements AutoCloseable {
                 .add("content-type", "application/grpc")
                 .add("user-agent", "kvctl");
         metadata.forEach(headers::add);
-        ClientStream<A> stream = new ClientStream<>(endpoint, answers);
+        ClientStream<A> stream = new ClientStream<>(endpoint, parser);
         try {
             Http2StreamChannel opened = new Http2StreamChannelBootstrap(channel)
                     .option(ChannelOption.AUTO_READ, false)

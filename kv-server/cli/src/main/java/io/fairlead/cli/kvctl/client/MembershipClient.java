@@ -43,11 +43,11 @@ public record MembershipClient(ClusterClient client) {
     }
 
     /** Queries all endpoints concurrently, so that their timeouts overlap. Returns the results in endpoint order. */
-    public static <T> List<T> queryInParallel(List<Endpoint> endpoints, Function<Endpoint, T> question) {
+    public static <T> List<T> queryInParallel(List<Endpoint> endpoints, Function<Endpoint, T> query) {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             return endpoints.stream()
-                    .map(endpoint -> CompletableFuture.supplyAsync(() -> question.apply(endpoint), threads))
+                    .map(endpoint -> CompletableFuture.supplyAsync(() -> query.apply(endpoint), threads))
                     .toList()
                     .stream()
                     .map(CompletableFuture::join)

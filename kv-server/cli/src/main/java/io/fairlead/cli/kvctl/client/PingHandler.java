@@ -18,18 +18,18 @@ final class PingHandler extends ChannelInboundHandlerAdapter {
     private static final long SHORTEST_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final long periodNanos;
-    private final long patienceNanos;
-    private long heardNanos = System.nanoTime();
+    private final long timeoutNanos;
+    private long lastReceivedNanos = System.nanoTime();
 
     /**
      * Creates the handler.
      *
      * @param period the interval between pings
-     * @param patience the timeout for the response to a ping
+     * @param timeout the timeout for the response to a ping
      */
-    PingHandler(Duration period, Duration patience) {
+    PingHandler(Duration period, Duration timeout) {
         this.periodNanos = Math.max(SHORTEST_PERIOD_NANOS, period.toNanos());
-        this.patienceNanos = patience.toNanos();
+        this.timeoutNanos = timeout.toNanos();
     }
 
     @Override
@@ -40,7 +40,7 @@ final class PingHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void pingOrClose(ChannelHandlerContext ctx) {
-        if (System.nanoTime() - heardNanos > periodNanos + patienceNanos) {
+        if (System.nanoTime() - lastReceivedNanos > periodNanos + timeoutNanos) {
             Future<?> unused = ctx.close();
         } else if (ctx.channel().isActive()) {
             Future<?> unused = ctx.writeAndFlush(new DefaultHttp2PingFrame(0));
@@ -49,7 +49,7 @@ final class PingHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object frame) {
-        heardNanos = System.nanoTime();
+        lastReceivedNanos = System.nanoTime();
         ctx.fireChannelRead(frame);
     }
 }

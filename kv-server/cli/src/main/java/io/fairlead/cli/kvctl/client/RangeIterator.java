@@ -11,8 +11,8 @@ import java.util.NoSuchElementException;
 /** Iterates in key order over a range of any size at one revision, fetching pages of a few MiB. */
 public final class RangeIterator implements Iterator<KeyValue> {
     private static final int PAGE_BYTES = 4 << 20;
-    private static final int FIRST_PAGE = 100;
-    private static final int MOST = 10_000;
+    private static final int FIRST_PAGE_KEYS = 100;
+    private static final int MAX_PAGE_KEYS = 10_000;
 
     private final ClusterClient client;
     private final RequestRange range;
@@ -20,7 +20,7 @@ public final class RangeIterator implements Iterator<KeyValue> {
     private final long count;
     private ByteString next;
     private long revision;
-    private long limit = FIRST_PAGE;
+    private long limit = FIRST_PAGE_KEYS;
     private List<KeyValue> page = List.of();
     private int position;
     private boolean hasMore = true;
@@ -66,7 +66,8 @@ public final class RangeIterator implements Iterator<KeyValue> {
         hasMore = response.getMore();
         if (hasMore) {
             next = page.get(page.size() - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
-            limit = Math.max(1, Math.min(MOST, limit * PAGE_BYTES / Math.max(1, response.getSerializedSize())));
+            limit = Math.max(
+                    1, Math.min(MAX_PAGE_KEYS, limit * PAGE_BYTES / Math.max(1, response.getSerializedSize())));
         }
         return response.getCount();
     }

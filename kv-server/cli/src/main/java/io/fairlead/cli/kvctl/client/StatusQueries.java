@@ -26,15 +26,15 @@ public final class StatusQueries {
             }
             known = List.of(); // No endpoint responds, so report on the configured endpoints instead.
         }
-        List<MemberStatus> places = new ArrayList<>();
+        List<MemberStatus> targets = new ArrayList<>();
         for (Member member : known) {
             String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
             String url = member.getClientURLsCount() == 0 ? "" : member.getClientURLs(0);
-            places.add(new MemberStatus(name, url, member.getIsLearner(), StatusResponse.getDefaultInstance(), "", 0));
+            targets.add(new MemberStatus(name, url, member.getIsLearner(), StatusResponse.getDefaultInstance(), "", 0));
         }
-        if (places.isEmpty()) {
+        if (targets.isEmpty()) {
             client.endpoints()
-                    .forEach(endpoint -> places.add(new MemberStatus(
+                    .forEach(endpoint -> targets.add(new MemberStatus(
                             endpoint.toString(),
                             endpoint.toString(),
                             false,
@@ -42,33 +42,33 @@ public final class StatusQueries {
                             "",
                             0)));
         }
-        places.sort(Comparator.comparing(MemberStatus::name));
+        targets.sort(Comparator.comparing(MemberStatus::name));
         List<MemberStatus> started =
-                places.stream().filter(place -> !place.endpoint().isEmpty()).toList();
-        Iterator<MemberStatus> answers = MembershipClient.queryInParallel(
+                targets.stream().filter(target -> !target.endpoint().isEmpty()).toList();
+        Iterator<MemberStatus> responses = MembershipClient.queryInParallel(
                         started.stream()
-                                .map(place -> Endpoint.parse(place.endpoint()))
+                                .map(target -> Endpoint.parse(target.endpoint()))
                                 .toList(),
                         endpoint -> query(client, endpoint))
                 .iterator();
-        return places.stream()
-                .map(place -> {
-                    MemberStatus answer = place.endpoint().isEmpty()
+        return targets.stream()
+                .map(target -> {
+                    MemberStatus response = target.endpoint().isEmpty()
                             ? new MemberStatus(
                                     "",
                                     "",
                                     false,
-                                    place.status(),
+                                    target.status(),
                                     "the member has never been started, or the queried member has no data yet",
                                     0)
-                            : answers.next();
+                            : responses.next();
                     return new MemberStatus(
-                            place.name(),
-                            place.endpoint().isEmpty() ? "its client URL" : place.endpoint(),
-                            place.isLearner(),
-                            answer.status(),
-                            answer.failure(),
-                            answer.millis());
+                            target.name(),
+                            target.endpoint().isEmpty() ? "its client URL" : target.endpoint(),
+                            target.isLearner(),
+                            response.status(),
+                            response.failure(),
+                            response.millis());
                 })
                 .toList();
     }
@@ -78,21 +78,22 @@ public final class StatusQueries {
      * class loading.
      */
     private static MemberStatus query(ClusterClient client, Endpoint endpoint) {
-        String place = endpoint.toString();
+        String target = endpoint.toString();
         try {
-            StatusResponse unused = status(client, endpoint);
-            long began = System.nanoTime();
-            StatusResponse said = status(client, endpoint);
-            return new MemberStatus(place, place, false, said, "", (System.nanoTime() - began) / NANOS_PER_MILLI);
+            StatusResponse unused = requestStatus(client, endpoint);
+            long startedAt = System.nanoTime();
+            StatusResponse response = requestStatus(client, endpoint);
+            return new MemberStatus(
+                    target, target, false, response, "", (System.nanoTime() - startedAt) / NANOS_PER_MILLI);
         } catch (CallException e) {
             if (!e.isUnavailableOrTimedOut()) {
                 throw e; // A rejection, such as an authentication error, does not mean that the member is down.
             }
-            return new MemberStatus(place, place, false, StatusResponse.getDefaultInstance(), e.reason(), 0);
+            return new MemberStatus(target, target, false, StatusResponse.getDefaultInstance(), e.reason(), 0);
         }
     }
 
-    private static StatusResponse status(ClusterClient client, Endpoint endpoint) {
+    private static StatusResponse requestStatus(ClusterClient client, Endpoint endpoint) {
         return client.callMember(
                 endpoint,
                 "etcdserverpb.Maintenance/Status",

@@ -30,7 +30,7 @@ final class AccessApi {
     AccessApi(CommandContext context, String root) {
         this.root = root;
         // Checked before the request, because a new token cannot be printed a second time.
-        if (!Set.of("simple", "table", "json", "fields").contains(context.options().form)) {
+        if (!Set.of("simple", "table", "json", "fields").contains(context.options().outputFormat)) {
             throw new CommandException(
                     CommandException.BAD_OPTION, "unsupported output format: use simple, table, json or fields");
         }
@@ -39,7 +39,7 @@ final class AccessApi {
     }
 
     /** Encodes an argument as a segment of a path. */
-    static String segment(String label, String argument) {
+    static String encodePathSegment(String label, String argument) {
         if (argument.isEmpty() || argument.equals(".") || argument.equals("..")) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "invalid " + label + " '" + argument + "'");
         }
@@ -51,7 +51,7 @@ final class AccessApi {
     }
 
     /** Makes a change. {@code remedy} says what to do if it is not known whether the change was applied. */
-    JsonNode change(String method, String path, @Nullable JsonNode body, String remedy) {
+    JsonNode sendChange(String method, String path, @Nullable JsonNode body, String remedy) {
         try {
             return http.send(method, root + path, body);
         } catch (CallException e) {
@@ -70,8 +70,8 @@ final class AccessApi {
         }
     }
 
-    JsonNode change(String method, String path, @Nullable JsonNode body) {
-        return change(method, path, body, "it is safe to run the command again");
+    JsonNode sendChange(String method, String path, @Nullable JsonNode body) {
+        return sendChange(method, path, body, "it is safe to run the command again");
     }
 
     /** Prints one object, which is {@code line} in the simple format. */
@@ -108,8 +108,8 @@ final class AccessApi {
         @Override
         public void printFields(FieldPrinter fields) {
             for (JsonNode row : rows) {
-                columns.forEach(column -> fields.text(column, cell(row.path(column))));
-                fields.blank();
+                columns.forEach(column -> fields.printQuoted(column, formatCell(row.path(column))));
+                fields.printBlankLine();
             }
         }
 
@@ -121,12 +121,12 @@ final class AccessApi {
         @Override
         public Table toTable() {
             Table table = new Table(columns.toArray(String[]::new)).alignLeft();
-            rows.forEach(row -> table.row(
-                    columns.stream().map(column -> cell(row.path(column))).toArray(String[]::new)));
+            rows.forEach(row -> table.addRow(
+                    columns.stream().map(column -> formatCell(row.path(column))).toArray(String[]::new)));
             return table;
         }
 
-        private static String cell(JsonNode value) {
+        private static String formatCell(JsonNode value) {
             return value.isArray()
                     ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(" "))
                     : value.asText();

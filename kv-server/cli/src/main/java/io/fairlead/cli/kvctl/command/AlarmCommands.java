@@ -63,11 +63,12 @@ public final class AlarmCommands {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
+            fields.printHeader(response);
             for (AlarmMember alarm : response.getAlarmsList()) {
-                fields.id("MemberID", alarm.getMemberID(), "%x");
-                fields.value("AlarmType", alarm.getAlarm() == AlarmType.UNRECOGNIZED ? "UNKNOWN" : alarm.getAlarm());
-                fields.blank();
+                fields.printId("MemberID", alarm.getMemberID(), "%x");
+                fields.printValue(
+                        "AlarmType", alarm.getAlarm() == AlarmType.UNRECOGNIZED ? "UNKNOWN" : alarm.getAlarm());
+                fields.printBlankLine();
             }
         }
 

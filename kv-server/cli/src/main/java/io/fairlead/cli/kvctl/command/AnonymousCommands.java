@@ -32,11 +32,12 @@ public final class AnonymousCommands {
             @Option(names = "--role", paramLabel = "ROLE", required = true, description = "The role. Not root.")
                     String role) {
         // Validate all protocol names first, so that a misspelled name changes nothing.
-        List<String> labels = protocols.stream().map(AnonymousCommands::label).toList();
+        List<String> labels =
+                protocols.stream().map(AnonymousCommands::parseProtocolLabel).toList();
         AccessApi api = new AccessApi(context);
         ObjectNode request = Json.MAPPER.createObjectNode().put("role", role);
         for (String protocol : labels) {
-            api.change("PUT", "/anonymous/" + protocol, request);
+            api.sendChange("PUT", "/anonymous/" + protocol, request);
         }
         String all = String.join(", ", labels);
         ObjectNode result = request.deepCopy();
@@ -60,13 +61,13 @@ public final class AnonymousCommands {
 
     @Command(description = "Makes a protocol require credentials again.", footer = "  kvctl anonymous remove eureka")
     void remove(@Parameters(paramLabel = "PROTOCOL", description = PROTOCOLS + ".") String protocol) {
-        String label = label(protocol);
+        String label = parseProtocolLabel(protocol);
         AccessApi api = new AccessApi(context);
-        api.change("DELETE", "/anonymous/" + label, null);
+        api.sendChange("DELETE", "/anonymous/" + label, null);
         api.printLine(Json.MAPPER.createObjectNode().put("protocol", label), "Anonymous role of " + label + " removed");
     }
 
-    private static String label(String protocol) {
+    private static String parseProtocolLabel(String protocol) {
         return Protocol.labeled(protocol.toLowerCase(Locale.ROOT))
                 .orElseThrow(() -> new CommandException(
                         CommandException.BAD_ARGUMENTS, "invalid protocol '" + protocol + "': use " + PROTOCOLS))

@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
 public final class BenchCommand implements Runnable {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final int KEYS = 10_000;
-    private static final int WARMING = 200;
+    private static final int WARM_UP_REQUESTS = 200;
 
     private final CommandContext session;
 
@@ -104,8 +104,8 @@ public final class BenchCommand implements Runnable {
         byte[] bytes = new byte[size];
         random.nextBytes(bytes);
         Workload calls = new Workload(client, prefix, ByteString.copyFrom(bytes));
-        Thread atEnd = new Thread(() -> deletePrefix(client, prefix), "bench-end");
-        Runtime.getRuntime().addShutdownHook(atEnd);
+        Thread cleanupHook = new Thread(() -> deletePrefix(client, prefix), "bench-end");
+        Runtime.getRuntime().addShutdownHook(cleanupHook);
         long[] nanos;
         double seconds;
         double roundTrip = StatusQueries.queryAll(client).stream()
@@ -114,16 +114,16 @@ public final class BenchCommand implements Runnable {
                 .min()
                 .orElse(0);
         try {
-            run(calls, new long[Math.min(total, WARMING)], false);
+            sendRequests(calls, new long[Math.min(total, WARM_UP_REQUESTS)], false);
             nanos = new long[total];
-            long began = System.nanoTime();
-            run(calls, nanos, true);
-            seconds = (System.nanoTime() - began) / 1e9;
+            long startedAt = System.nanoTime();
+            sendRequests(calls, nanos, true);
+            seconds = (System.nanoTime() - startedAt) / 1e9;
         } finally {
             deletePrefix(client, prefix);
-            boolean unused = Runtime.getRuntime().removeShutdownHook(atEnd);
+            boolean unused = Runtime.getRuntime().removeShutdownHook(cleanupHook);
         }
-        report(nanos, seconds, roundTrip);
+        printResults(nanos, seconds, roundTrip);
     }
 
     /** Sends the benchmark's requests, cycling through a fixed set of keys under a prefix. */
@@ -145,10 +145,10 @@ public final class BenchCommand implements Runnable {
     }
 
     /** Sends one request per element of {@code nanos}, and stores its latency there. */
-    private void run(Workload calls, long[] nanos, boolean isShown) {
+    private void sendRequests(Workload calls, long[] nanos, boolean showsProgress) {
         AtomicInteger next = new AtomicInteger();
         ExecutorService threads = Executors.newFixedThreadPool(clients);
-        try (ProgressBar progress = new ProgressBar(session.terminal(), "bench " + load, isShown ? total : 0)) {
+        try (ProgressBar progress = new ProgressBar(session.terminal(), "bench " + load, showsProgress ? total : 0)) {
             List<CompletableFuture<Void>> all = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
                 boolean isFirst = i == 0;
@@ -157,15 +157,15 @@ public final class BenchCommand implements Runnable {
                             for (int call = next.getAndIncrement();
                                     call < nanos.length;
                                     call = next.getAndIncrement()) {
-                                long began = System.nanoTime();
+                                long startedAt = System.nanoTime();
                                 boolean writes = load == Load.put || (load == Load.mixed && call % 10 == 0);
                                 if (writes) {
                                     calls.put(call);
                                 } else {
                                     calls.get(call);
                                 }
-                                nanos[call] = System.nanoTime() - began;
-                                if (isFirst && isShown) {
+                                nanos[call] = System.nanoTime() - startedAt;
+                                if (isFirst && showsProgress) {
                                     progress.update(call);
                                 }
                             }
@@ -190,7 +190,7 @@ public final class BenchCommand implements Runnable {
                 DeleteRangeResponse.parser());
     }
 
-    private void report(long[] nanos, double seconds, double roundTrip) {
+    private void printResults(long[] nanos, double seconds, double roundTrip) {
         Arrays.sort(nanos);
         Terminal terminal = session.terminal();
         terminal.println(String.format(

@@ -60,7 +60,7 @@ public final class CanaryCommands {
     void show(@Mixin DocumentRef document) {
         ConfigApi api = new ConfigApi(context);
         JsonNode now = document.read(api);
-        JsonNode canary = document.canaryOf(now);
+        JsonNode canary = document.requireCanary(now);
         String diff =
                 document.diff(now, "canary release", canary.path("content").asText());
         api.printer()
@@ -69,8 +69,8 @@ public final class CanaryCommands {
                         Stream.concat(
                                         Stream.of("Version "
                                                 + canary.path("version").asLong() + " is a canary release for "
-                                                + DocumentRef.ruleOf(canary) + "."),
-                                        diff.lines().map(ConfigApi::printable))
+                                                + DocumentRef.describeCanaryRule(canary) + "."),
+                                        diff.lines().map(ConfigApi::replaceControlCharacters))
                                 .collect(Collectors.joining("\n")));
     }
 

@@ -26,16 +26,16 @@ public final class CheckCommands {
     /** The extra timeout for the final compaction, because a check may have written millions of versions. */
     private static final Duration LONGEST_COMPACTION = Duration.ofMinutes(10);
 
-    private static final double ENOUGH = 0.9;
-    private static final double SLOW_SECONDS = 0.5;
-    private static final double UNSTEADY_SECONDS = 0.1;
+    private static final double MIN_THROUGHPUT_RATIO = 0.9;
+    private static final double MAX_LATENCY_SECONDS = 0.5;
+    private static final double MAX_STDDEV_SECONDS = 0.1;
     private static final String MEMORY = "process_resident_memory_bytes ";
 
     private final CommandContext session;
 
     /** The client count, write rate and key count of a {@code --load} size. */
     private record Load(int clients, int perSecond, int keys) {
-        static Load named(String name) {
+        static Load parse(String name) {
             return switch (name) {
                 case "s", "small" -> new Load(50, 150, 10_000);
                 case "m", "medium" -> new Load(200, 1_000, 100_000);
@@ -81,42 +81,42 @@ public final class CheckCommands {
                     boolean compact,
             @Option(names = "--auto-defrag", description = "After the test, defragment the members in --endpoints.")
                     boolean defrag) {
-        Load asked = Load.named(load);
+        Load preset = Load.parse(load);
         requireEmpty(prefix);
         PutLoadGenerator puts = new PutLoadGenerator(session.client(), prefix, 1024);
-        long total = Math.max(1, asked.perSecond * duration.toMillis() / 1000);
+        long total = Math.max(1, preset.perSecond * duration.toMillis() / 1000);
         long start = System.nanoTime();
         try (ProgressBar progress = new ProgressBar(session.terminal(), "check", total)) {
-            puts.run(asked.clients, total, asked.perSecond, progress::update);
+            puts.run(preset.clients, total, preset.perSecond, progress::update);
         } finally {
             cleanUp(prefix, compact, defrag);
         }
         double seconds = Math.max((System.nanoTime() - start) / 1e9, duration.toMillis() / 1e3);
         double rate = puts.writes() / seconds;
-        boolean isFine = reportErrors(puts);
-        isFine &= reportCheck(
-                rate > asked.perSecond * ENOUGH,
+        boolean passed = reportErrors(puts);
+        passed &= reportCheck(
+                rate > preset.perSecond * MIN_THROUGHPUT_RATIO,
                 "Throughput is " + Math.round(rate) + " writes/s",
                 "Throughput too low: " + Math.round(rate) + " writes/s");
-        isFine &= reportCheck(
-                puts.slowestSeconds() <= SLOW_SECONDS,
+        passed &= reportCheck(
+                puts.slowestSeconds() <= MAX_LATENCY_SECONDS,
                 "Slowest request took " + formatSeconds(puts.slowestSeconds()),
                 "Slowest request took too long: " + formatSeconds(puts.slowestSeconds()));
-        isFine &= reportCheck(
-                puts.deviationSeconds() <= UNSTEADY_SECONDS,
+        passed &= reportCheck(
+                puts.deviationSeconds() <= MAX_STDDEV_SECONDS,
                 "Stddev is " + formatSeconds(puts.deviationSeconds()),
                 "Stddev too high: " + formatSeconds(puts.deviationSeconds()));
-        session.terminal().println(isFine ? "PASS" : "FAIL");
-        return isFine ? 0 : CommandException.FAILED;
+        session.terminal().println(passed ? "PASS" : "FAIL");
+        return passed ? 0 : CommandException.FAILED;
     }
 
     private static String formatSeconds(double seconds) {
         return String.format(Locale.ROOT, "%fs", seconds);
     }
 
-    private boolean reportCheck(boolean isFine, String good, String bad) {
-        session.terminal().println(isFine ? "PASS: " + good : "FAIL: " + bad);
-        return isFine;
+    private boolean reportCheck(boolean passed, String good, String bad) {
+        session.terminal().println(passed ? "PASS: " + good : "FAIL: " + bad);
+        return passed;
     }
 
     private boolean reportErrors(PutLoadGenerator puts) {
@@ -198,17 +198,17 @@ public final class CheckCommands {
                     boolean compact,
             @Option(names = "--auto-defrag", description = "After the test, defragment the members in --endpoints.")
                     boolean defrag) {
-        Load asked = Load.named(load);
+        Load preset = Load.parse(load);
         requireEmpty(prefix);
         double before = memoryBytes();
         session.terminal()
-                .println("Start data scale check for work load [" + asked.keys
-                        + " key-value pairs, 1024 bytes per key-value, " + asked.clients + " concurrent clients].");
+                .println("Start data scale check for work load [" + preset.keys
+                        + " key-value pairs, 1024 bytes per key-value, " + preset.clients + " concurrent clients].");
         session.terminal().flush();
         PutLoadGenerator puts = new PutLoadGenerator(session.client(), prefix, 1024);
         double after;
-        try (ProgressBar progress = new ProgressBar(session.terminal(), "check", asked.keys)) {
-            puts.run(asked.clients, asked.keys, Double.POSITIVE_INFINITY, progress::update);
+        try (ProgressBar progress = new ProgressBar(session.terminal(), "check", preset.keys)) {
+            puts.run(preset.clients, preset.keys, Double.POSITIVE_INFINITY, progress::update);
             after = memoryBytes();
         } finally {
             cleanUp(prefix, compact, defrag);

@@ -65,13 +65,13 @@ public final class CommandContext implements AutoCloseable {
     }
 
     /** Prints a result in the selected output format. Synchronized because watches print from their own threads. */
-    synchronized void print(CommandResult answer) {
-        switch (options.form) {
-            case "simple" -> answer.printSimple(terminal);
-            case "table" -> answer.toTable().printFramed(terminal);
-            case "fields" -> answer.printFields(new FieldPrinter(terminal, options.hex));
-            case "json" -> terminal.println(GoJson.encode(answer.toJson()));
-            case "protobuf" -> terminal.out().writeBytes(answer.toProtobuf().toByteArray());
+    synchronized void print(CommandResult result) {
+        switch (options.outputFormat) {
+            case "simple" -> result.printSimple(terminal);
+            case "table" -> result.toTable().printFramed(terminal);
+            case "fields" -> result.printFields(new FieldPrinter(terminal, options.hex));
+            case "json" -> terminal.println(GoJson.encode(result.toJson()));
+            case "protobuf" -> terminal.out().writeBytes(result.toProtobuf().toByteArray());
             default -> throw new CommandException(CommandException.BAD_OPTION, "unsupported output format");
         }
         terminal.flush();

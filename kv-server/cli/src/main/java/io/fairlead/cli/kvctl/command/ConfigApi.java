@@ -26,7 +26,7 @@ final class ConfigApi {
     /** The options of a change that is previewed first. */
     static final class Confirmation {
         @Option(names = "--dry-run", description = "Show the changes without applying them.")
-        boolean onlyShows;
+        boolean isDryRun;
 
         @Option(
                 names = "--yes",
@@ -48,31 +48,31 @@ final class ConfigApi {
     }
 
     /** Returns {@code &name=value}, or nothing if the value is null. */
-    static String parameter(String name, @Nullable String value) {
+    static String queryParameter(String name, @Nullable String value) {
         return value == null ? "" : "&" + name + "=" + HttpApiClient.encode(value);
     }
 
     /** Replaces control characters, so that names and content written by other users cannot manipulate the terminal. */
-    static String printable(String text) {
+    static String replaceControlCharacters(String text) {
         return text.replaceAll("[\\p{Cc}&&[^\\t]]", "?");
     }
 
     static String nameOf(JsonNode document) {
-        return printable(document.path("group").asText() + "/"
+        return replaceControlCharacters(document.path("group").asText() + "/"
                 + document.path("document").asText());
     }
 
-    static String documents(long count) {
+    static String formatDocumentCount(long count) {
         return count + (count == 1 ? " document" : " documents");
     }
 
     JsonNode get(String path) {
-        return http.sendLong("GET", ROOT + path, new byte[0], true);
+        return http.sendWithLongTimeout("GET", ROOT + path, new byte[0], true);
     }
 
     /** Publishing the same content again changes nothing, so the request can be repeated. */
     JsonNode put(String path, byte[] body) {
-        return http.sendLong("PUT", ROOT + path, body, true);
+        return http.sendWithLongTimeout("PUT", ROOT + path, body, true);
     }
 
     String getText(String path) {
@@ -89,7 +89,7 @@ final class ConfigApi {
      *
      * @param path the request path, which must already have a query string
      * @param print prints a response
-     * @param question returns the prompt for a preview, or an empty string if there is nothing to do
+     * @param promptFor returns the prompt for a preview, or an empty string if there is nothing to do
      * @return the response to the change, or empty if none was made
      */
     Optional<JsonNode> previewAndApply(
@@ -98,19 +98,19 @@ final class ConfigApi {
             byte[] body,
             Confirmation options,
             Consumer<JsonNode> print,
-            Function<JsonNode, String> question) {
-        String request = ROOT + path + parameter("comment", options.comment);
-        JsonNode preview = http.sendLong(method, request, body, true);
-        boolean isForPeople = context.options().form.equals("simple");
-        boolean isShown = isForPeople || !options.isConfirmed || options.onlyShows;
+            Function<JsonNode, String> promptFor) {
+        String request = ROOT + path + queryParameter("comment", options.comment);
+        JsonNode preview = http.sendWithLongTimeout(method, request, body, true);
+        boolean isSimpleFormat = context.options().outputFormat.equals("simple");
+        boolean isShown = isSimpleFormat || !options.isConfirmed || options.isDryRun;
         JsonNode last = preview;
         if (isShown) {
             print.accept(preview);
         }
         try {
-            String prompt = question.apply(preview);
-            if (options.onlyShows || prompt.isEmpty()) {
-                say("Nothing was changed" + (options.onlyShows ? " (dry run)." : "."));
+            String prompt = promptFor.apply(preview);
+            if (options.isDryRun || prompt.isEmpty()) {
+                printIfSimpleFormat("Nothing was changed" + (options.isDryRun ? " (dry run)." : "."));
                 return Optional.empty();
             }
             ConfirmationPrompt.confirm(context.terminal(), options.isConfirmed, prompt);
@@ -126,7 +126,7 @@ final class ConfigApi {
     /** Sends a conditional change without retrying, because a retry of an applied change would fail its condition. */
     JsonNode apply(String method, String request, byte[] body) {
         try {
-            return http.sendLong(method, request, body, false);
+            return http.sendWithLongTimeout(method, request, body, false);
         } catch (CallException e) {
             if (!http.hasUnknownOutcome()) {
                 throw e;
@@ -139,7 +139,7 @@ final class ConfigApi {
     }
 
     /** Reports the result of a change, with the server's remarks, such as on a canary release that stays active. */
-    void report(JsonNode result, String line) {
+    void reportChange(JsonNode result, String line) {
         printer.printLine(result, line);
         Stream.of("warning", "note")
                 .filter(result::has)
@@ -152,12 +152,12 @@ final class ConfigApi {
                 Json.MAPPER.createObjectNode().put("diff", diff),
                 diff.isEmpty()
                         ? "No lines differ."
-                        : diff.lines().map(ConfigApi::printable).collect(Collectors.joining("\n")));
+                        : diff.lines().map(ConfigApi::replaceControlCharacters).collect(Collectors.joining("\n")));
     }
 
     /** Prints a line in the simple format only. */
-    void say(String line) {
-        if (context.options().form.equals("simple")) {
+    void printIfSimpleFormat(String line) {
+        if (context.options().outputFormat.equals("simple")) {
             context.terminal().println(line);
         }
     }

@@ -1,9 +1,9 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.documents;
+import static io.fairlead.cli.kvctl.command.ConfigApi.formatDocumentCount;
 import static io.fairlead.cli.kvctl.command.ConfigApi.nameOf;
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
-import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -35,7 +35,7 @@ public final class ConfigCommands {
     private final CommandContext context;
 
     /** The options that select the documents of a namespace or group. */
-    static final class Scope extends NamespaceOptions {
+    static final class ScopeOptions extends NamespaceOptions {
         @Option(names = "--group", paramLabel = "NAME", description = "Only the documents of this group.")
         @Nullable String group;
 
@@ -46,7 +46,7 @@ public final class ConfigCommands {
     }
 
     /** The options that select the target of a clone or comparison. */
-    static final class Target {
+    static final class TargetOptions {
         @Option(names = "--to-namespace", paramLabel = "NAME", description = "The target namespace. Default: the same.")
         @Nullable String namespace;
 
@@ -58,12 +58,12 @@ public final class ConfigCommands {
                 throw new CommandException(
                         CommandException.BAD_ARGUMENTS, "missing target: add --to-namespace or --to-group");
             }
-            return parameter("toNamespace", namespace) + parameter("toGroup", group);
+            return queryParameter("toNamespace", namespace) + queryParameter("toGroup", group);
         }
     }
 
     /** The options of an import or a clone. */
-    static final class Transfer {
+    static final class TransferOptions {
         @Option(
                 names = "--policy",
                 paramLabel = "POLICY",
@@ -80,23 +80,23 @@ public final class ConfigCommands {
     }
 
     @Command(description = "Lists documents with their descriptions and tags.", footer = "  kvctl config list -n prod")
-    void list(@Mixin Scope scope) {
+    void list(@Mixin ScopeOptions scope) {
         ConfigApi api = new ConfigApi(context);
         JsonNode found = api.get("/documents" + scope.query());
         List<JsonNode> rows = found.path("documents")
                 .valueStream()
-                .<JsonNode>map(one -> printableRow(one, "group", "document", "version", "type", "tags", "description")
+                .<JsonNode>map(item -> printableRow(item, "group", "document", "version", "type", "tags", "description")
                         .put(
                                 "canary",
-                                one.has("gray")
-                                        ? "canary " + one.at("/gray/version").asText()
+                                item.has("gray")
+                                        ? "canary " + item.at("/gray/version").asText()
                                         : ""))
                 .toList();
         api.printer().printRows(found, rows, "group", "document", "version", "type", "tags", "description", "canary");
     }
 
     @Command(description = "Publishes a file as a document.", footer = "  kvctl config put orders.yml -n prod")
-    void put(@Mixin Publication publication) {
+    void put(@Mixin DocumentPublisher publication) {
         publication.run(context);
     }
 
@@ -169,7 +169,7 @@ public final class ConfigCommands {
         ObjectNode row = Json.MAPPER.createObjectNode();
         for (String field : fields) {
             JsonNode value = json.path(field);
-            row.put(field, printable(value.isArray() ? join(value, " ") : value.asText()));
+            row.put(field, replaceControlCharacters(value.isArray() ? join(value, " ") : value.asText()));
         }
         return row;
     }
@@ -183,7 +183,7 @@ public final class ConfigCommands {
             footer = "  kvctl config export prod.zip -n prod")
     void export(
             @Parameters(paramLabel = "FILE", description = "The file to write.") Path file,
-            @Mixin Scope scope,
+            @Mixin ScopeOptions scope,
             @Option(
                             names = "--format",
                             paramLabel = "VERSION",
@@ -193,7 +193,7 @@ public final class ConfigCommands {
         ConfigApi api = new ConfigApi(context);
         try (TempPath partial = new TempPath(Path.of(file + ".part"))) {
             Files.createFile(partial.path());
-            api.download("/export" + scope.query() + parameter("format", format), partial.path());
+            api.download("/export" + scope.query() + queryParameter("format", format), partial.path());
             long count;
             try (ZipFile zip = new ZipFile(partial.path().toFile())) {
                 count = zip.stream()
@@ -207,7 +207,7 @@ public final class ConfigCommands {
                                     .createObjectNode()
                                     .put("file", file.toString())
                                     .put("documents", count),
-                            "Exported " + documents(count) + " to " + file + ".");
+                            "Exported " + formatDocumentCount(count) + " to " + file + ".");
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, "cannot write " + file + ": " + FileErrors.describe(e));
         }
@@ -223,15 +223,15 @@ public final class ConfigCommands {
             })
     void importArchive(
             @Parameters(paramLabel = "FILE", description = "The file to read.") Path file,
-            @Mixin Scope scope,
-            @Mixin Transfer options) {
+            @Mixin ScopeOptions scope,
+            @Mixin TransferOptions options) {
         byte[] archive;
         try {
             archive = Files.readAllBytes(file);
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, "cannot read " + file + ": " + FileErrors.describe(e));
         }
-        transfer("/import" + scope.query(), archive, options, "Imported");
+        importOrClone("/import" + scope.query(), archive, options, "Imported");
     }
 
     @Command(
@@ -245,68 +245,70 @@ public final class ConfigCommands {
     void copy(
             @Parameters(paramLabel = "DOCUMENT", arity = "0..*", description = "The names to copy. Default: all.")
                     @Nullable List<String> names,
-            @Mixin Scope scope,
-            @Mixin Target target,
-            @Mixin Transfer options) {
+            @Mixin ScopeOptions scope,
+            @Mixin TargetOptions target,
+            @Mixin TransferOptions options) {
         String selection = names == null
                 ? ""
-                : names.stream().map(name -> parameter("document", name)).collect(Collectors.joining());
-        transfer("/clone" + scope.query() + target.query() + selection, new byte[0], options, "Cloned");
+                : names.stream().map(name -> queryParameter("document", name)).collect(Collectors.joining());
+        importOrClone("/clone" + scope.query() + target.query() + selection, new byte[0], options, "Cloned");
     }
 
-    private void transfer(String path, byte[] body, Transfer options, String done) {
+    private void importOrClone(String path, byte[] body, TransferOptions options, String pastTenseVerb) {
         ConfigApi api = new ConfigApi(context);
         api.previewAndApply(
                         "POST",
-                        path + parameter("policy", options.policy),
+                        path + queryParameter("policy", options.policy),
                         body,
                         options.confirmation,
-                        report -> print(api, report),
-                        ConfigCommands::question)
-                .ifPresent(report -> api.say(done + " " + documents(written(report)) + "."));
+                        report -> printTransferReport(api, report),
+                        ConfigCommands::confirmationPrompt)
+                .ifPresent(report ->
+                        api.printIfSimpleFormat(pastTenseVerb + " " + formatDocumentCount(countWritten(report)) + "."));
     }
 
-    private static long written(JsonNode report) {
+    private static long countWritten(JsonNode report) {
         return report.at("/counts/new").asLong() + report.at("/counts/changed").asLong();
     }
 
-    private static String question(JsonNode preview) {
+    private static String confirmationPrompt(JsonNode preview) {
         long conflicts = preview.at("/counts/conflict").asLong();
         if (conflicts > 0) {
             throw new CommandException(
                     CommandException.FAILED,
-                    "nothing was changed: the target has " + documents(conflicts) + " in another state"
+                    "nothing was changed: the target has " + formatDocumentCount(conflicts) + " in another state"
                             + "\n  add --policy skip to keep the target's, or --policy overwrite to replace them");
         }
-        return written(preview) == 0 ? "" : "Publish " + documents(written(preview)) + "?";
+        return countWritten(preview) == 0 ? "" : "Publish " + formatDocumentCount(countWritten(preview)) + "?";
     }
 
-    private static void print(ConfigApi api, JsonNode report) {
+    private static void printTransferReport(ConfigApi api, JsonNode report) {
         List<JsonNode> rows = report.path("documents")
                 .valueStream()
-                .filter(one -> !one.path("outcome").asText().equals("unchanged"))
+                .filter(item -> !item.path("outcome").asText().equals("unchanged"))
                 .toList();
         api.printer()
                 .printLines(
                         report,
                         rows,
-                        one -> line("outcome", one),
+                        item -> formatDocumentLine("outcome", item),
                         "outcome",
                         "group",
                         "document",
                         "differences",
                         "notes");
-        report.path("ignored").forEach(file -> api.say("ignored     " + printable(file.asText())));
-        api.say(OUTCOMES.stream()
+        report.path("ignored")
+                .forEach(file -> api.printIfSimpleFormat("ignored     " + replaceControlCharacters(file.asText())));
+        api.printIfSimpleFormat(OUTCOMES.stream()
                         .map(outcome -> report.path("counts").path(outcome).asLong() + " " + outcome)
                         .collect(Collectors.joining(", "))
                 + ".");
     }
 
-    private static String line(String field, JsonNode document) {
+    private static String formatDocumentLine(String field, JsonNode document) {
         return String.format(Locale.ROOT, "%-12s%s", document.path(field).asText(), nameOf(document))
                 + (document.has("differences") ? " (" + join(document.path("differences"), ", ") + ")" : "")
-                + (document.has("notes") ? ": " + printable(join(document.path("notes"), "; ")) : "");
+                + (document.has("notes") ? ": " + replaceControlCharacters(join(document.path("notes"), "; ")) : "");
     }
 
     @Command(
@@ -322,18 +324,27 @@ public final class ConfigCommands {
                             arity = "0..1",
                             description = "One document, which is in DEFAULT_GROUP unless --group is given.")
                     @Nullable String name,
-            @Mixin Scope scope,
-            @Mixin Target target) {
+            @Mixin ScopeOptions scope,
+            @Mixin TargetOptions target) {
         ConfigApi api = new ConfigApi(context);
         String route = "/compare" + scope.query() + target.query();
         if (name != null) {
-            api.printDiff(api.getText("/documents/" + AccessApi.segment("DOCUMENT", name) + route));
+            api.printDiff(api.getText("/documents/" + AccessApi.encodePathSegment("DOCUMENT", name) + route));
             return;
         }
         JsonNode found = api.get(route);
         List<JsonNode> rows = found.path("documents").valueStream().toList();
-        api.printer().printLines(found, rows, one -> line("state", one), "state", "group", "document", "differences");
-        api.say(rows.size() + " not the same, " + found.path("same").asLong() + " the same.");
+        api.printer()
+                .printLines(
+                        found,
+                        rows,
+                        item -> formatDocumentLine("state", item),
+                        "state",
+                        "group",
+                        "document",
+                        "differences");
+        api.printIfSimpleFormat(
+                rows.size() + " not the same, " + found.path("same").asLong() + " the same.");
     }
 
     @Command(
@@ -344,33 +355,33 @@ public final class ConfigCommands {
             })
     void search(
             @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable String text,
-            @Mixin Scope scope,
+            @Mixin ScopeOptions scope,
             @Option(names = "--tag", paramLabel = "TAG", description = "Only documents with this tag. May be repeated.")
                     @Nullable List<String> tags,
-            @Option(names = "--all-namespaces", description = "Search every namespace.") boolean isEverywhere) {
+            @Option(names = "--all-namespaces", description = "Search every namespace.") boolean allNamespaces) {
         ConfigApi api = new ConfigApi(context);
         JsonNode found = api.get("/search" + scope.query()
-                + parameter("text", text)
-                + parameter("tags", tags == null ? null : String.join(",", tags))
-                + (isEverywhere ? "&allNamespaces" : ""));
+                + queryParameter("text", text)
+                + queryParameter("tags", tags == null ? null : String.join(",", tags))
+                + (allNamespaces ? "&allNamespaces" : ""));
         api.printer()
                 .printLines(
                         found,
                         found.path("documents").valueStream().toList(),
-                        ConfigCommands::matchLines,
+                        ConfigCommands::formatMatches,
                         "namespace",
                         "group",
                         "document",
                         "lineCount");
     }
 
-    private static String matchLines(JsonNode match) {
-        String name = printable(match.path("namespace").asText()) + "/" + nameOf(match);
+    private static String formatMatches(JsonNode match) {
+        String name = replaceControlCharacters(match.path("namespace").asText()) + "/" + nameOf(match);
         List<String> lines = new ArrayList<>();
         for (JsonNode line : match.path("lines")) {
             lines.add(name + (line.path("gray").asBoolean() ? " (canary):" : ":")
                     + line.path("line").asInt() + ": "
-                    + printable(line.path("text").asText()));
+                    + replaceControlCharacters(line.path("text").asText()));
         }
         int more = match.path("lineCount").asInt() - lines.size();
         if (more > 0) {

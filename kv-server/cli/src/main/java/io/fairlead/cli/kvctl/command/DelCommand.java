@@ -42,7 +42,7 @@ public final class DelCommand implements Runnable {
     @Option(
             names = "--range",
             description = "Delete the range from KEY to END immediately, without the 2-second warning in a terminal.")
-    boolean isMeant;
+    boolean isRangeConfirmed;
 
     public DelCommand(CommandContext session) {
         this.session = session;
@@ -51,7 +51,7 @@ public final class DelCommand implements Runnable {
     @Override
     public void run() {
         DeleteRangeRequest request = buildRequest();
-        if (end != null && !isMeant && session.terminal().isStderrTty()) {
+        if (end != null && !isRangeConfirmed && session.terminal().isStderrTty()) {
             warnBeforeRangeDelete();
         }
         session.print(new DeleteResult(
@@ -95,9 +95,9 @@ public final class DelCommand implements Runnable {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
-            fields.value("Deleted", response.getDeleted());
-            response.getPrevKvsList().forEach(kv -> fields.keyValue("Prev", kv));
+            fields.printHeader(response);
+            fields.printValue("Deleted", response.getDeleted());
+            response.getPrevKvsList().forEach(kv -> fields.printKeyValue("Prev", kv));
         }
 
         @Override

@@ -69,10 +69,10 @@ public final class DiffCommand implements Runnable {
         @Override
         public void printFields(FieldPrinter fields) {
             for (KeyDifference difference : differences) {
-                fields.text("Key", difference.key());
-                fields.text("Before", value(difference.before()));
-                fields.text("After", value(difference.after()));
-                fields.blank();
+                fields.printQuoted("Key", difference.key());
+                fields.printQuoted("Before", formatValue(difference.before()));
+                fields.printQuoted("After", formatValue(difference.after()));
+                fields.printBlankLine();
             }
         }
 
@@ -80,15 +80,15 @@ public final class DiffCommand implements Runnable {
         public Object toJson() {
             return differences.stream()
                     .map(difference -> {
-                        Map<String, Object> one = new LinkedHashMap<>();
-                        one.put("key", difference.key());
+                        Map<String, Object> item = new LinkedHashMap<>();
+                        item.put("key", difference.key());
                         if (difference.before() != null) {
-                            one.put("before", difference.before());
+                            item.put("before", difference.before());
                         }
                         if (difference.after() != null) {
-                            one.put("after", difference.after());
+                            item.put("after", difference.after());
                         }
-                        return one;
+                        return item;
                     })
                     .toList();
         }
@@ -96,12 +96,14 @@ public final class DiffCommand implements Runnable {
         @Override
         public Table toTable() {
             Table table = new Table("key", "before", "after").alignLeft();
-            differences.forEach(difference -> table.row(
-                    Escapes.singleLine(difference.key()), value(difference.before()), value(difference.after())));
+            differences.forEach(difference -> table.addRow(
+                    Escapes.singleLine(difference.key()),
+                    formatValue(difference.before()),
+                    formatValue(difference.after())));
             return table;
         }
 
-        private static String value(@Nullable KeyValue keyValue) {
+        private static String formatValue(@Nullable KeyValue keyValue) {
             return keyValue == null ? "" : Escapes.singleLine(keyValue.getValue());
         }
     }

@@ -1,7 +1,7 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
-import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -31,9 +31,9 @@ final class DocumentChange {
 
     private boolean confirm(CommandContext context, String diff, String question) {
         ConfigApi api = new ConfigApi(context);
-        diff.lines().forEach(line -> api.say(printable(line)));
-        if (confirmation.onlyShows) {
-            api.say("Nothing was changed (dry run).");
+        diff.lines().forEach(line -> api.printIfSimpleFormat(replaceControlCharacters(line)));
+        if (confirmation.isDryRun) {
+            api.printIfSimpleFormat("Nothing was changed (dry run).");
             return false;
         }
         ConfirmationPrompt.confirm(context.terminal(), confirmation.isConfirmed, question);
@@ -44,13 +44,13 @@ final class DocumentChange {
         return api.apply(
                 method,
                 ConfigApi.ROOT + document.path(suffix) + parameters + "&known="
-                        + known.path("version").asLong() + parameter("comment", confirmation.comment),
+                        + known.path("version").asLong() + queryParameter("comment", confirmation.comment),
                 body.getBytes(StandardCharsets.UTF_8));
     }
 
     private void reportVersion(CommandContext context, JsonNode result) {
         new ConfigApi(context)
-                .report(
+                .reportChange(
                         result,
                         document + " is at version " + result.path("version").asLong() + ".");
     }
@@ -82,14 +82,14 @@ final class DocumentChange {
         ConfigApi api = new ConfigApi(context);
         JsonNode now = document.read(api);
         if (confirm(context, "", "Delete " + document + "?")) {
-            api.report(send(api, "DELETE", "", "", now, ""), "Deleted " + document + ". Its history is kept.");
+            api.reportChange(send(api, "DELETE", "", "", now, ""), "Deleted " + document + ". Its history is kept.");
         }
     }
 
     void promote(CommandContext context) {
         ConfigApi api = new ConfigApi(context);
         JsonNode now = document.read(api);
-        JsonNode canary = document.canaryOf(now);
+        JsonNode canary = document.requireCanary(now);
         if (confirm(
                 context,
                 document.diff(now, "canary release", canary.path("content").asText()),
@@ -100,39 +100,40 @@ final class DocumentChange {
 
     void withdraw(CommandContext context) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode canary = document.canaryOf(document.read(api));
+        JsonNode canary = document.requireCanary(document.read(api));
         if (confirm(
                 context,
                 "",
-                "Withdraw the canary release of " + document + " for " + DocumentRef.ruleOf(canary) + "?")) {
-            api.report(
+                "Withdraw the canary release of " + document + " for " + DocumentRef.describeCanaryRule(canary)
+                        + "?")) {
+            api.reportChange(
                     send(api, "DELETE", "/gray", "", canary, ""), "Withdrew the canary release of " + document + ".");
         }
     }
 
     void startCanary(CommandContext context, Path file, JsonNode rule, boolean validates) {
         ConfigApi api = new ConfigApi(context);
-        String text = Publication.read(context, file, "", validates);
+        String text = DocumentPublisher.readFile(context, file, "", validates);
         JsonNode now = document.read(api);
-        String clients = DocumentRef.ruleOf(rule);
-        String parameters =
-                "&validate=" + validates + parameter("type", now.path("type").asText())
-                        + rule.path("labels")
-                                .valueStream()
-                                .map(one -> parameter("label", one.asText()))
-                                .collect(Collectors.joining())
-                        + rule.path("addresses")
-                                .valueStream()
-                                .map(one -> parameter("address", one.asText()))
-                                .collect(Collectors.joining())
-                        + (rule.hasNonNull("percent")
-                                ? "&percent=" + rule.path("percent").asInt()
-                                : "");
+        String clients = DocumentRef.describeCanaryRule(rule);
+        String parameters = "&validate=" + validates
+                + queryParameter("type", now.path("type").asText())
+                + rule.path("labels")
+                        .valueStream()
+                        .map(item -> queryParameter("label", item.asText()))
+                        .collect(Collectors.joining())
+                + rule.path("addresses")
+                        .valueStream()
+                        .map(item -> queryParameter("address", item.asText()))
+                        .collect(Collectors.joining())
+                + (rule.hasNonNull("percent")
+                        ? "&percent=" + rule.path("percent").asInt()
+                        : "");
         String question =
                 (now.has("gray") ? "Replace the canary release of " : "Publish ") + document + " for " + clients + "?";
         if (confirm(context, document.diff(now, file.toString(), text), question)) {
             JsonNode result = send(api, "PUT", "/gray", parameters, now.path("gray"), text);
-            api.report(
+            api.reportChange(
                     result,
                     "Version " + result.path("version").asLong() + " of " + document + " is a canary release for "
                             + clients + ".");
@@ -164,15 +165,15 @@ final class DocumentChange {
                             CommandException.FAILED,
                             "nothing was changed: the editor '" + context.editor() + "' failed");
                 }
-                String text = Publication.read(context, file, "", validates);
+                String text = DocumentPublisher.readFile(context, file, "", validates);
                 if (text.equals(now.path("content").asText())) {
-                    api.say("Nothing was changed.");
+                    api.printIfSimpleFormat("Nothing was changed.");
                     isKept = false;
                 } else if (confirm(
                         context, document.diff(now, "edited", text), "Publish " + document + " to all clients?")) {
                     String type = now.isMissingNode()
                             ? ""
-                            : parameter("type", now.path("type").asText());
+                            : queryParameter("type", now.path("type").asText());
                     reportVersion(context, send(api, "PUT", "", "&validate=" + validates + type, now, text));
                     isKept = false;
                 }

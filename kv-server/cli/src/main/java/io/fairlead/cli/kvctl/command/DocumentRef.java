@@ -1,6 +1,6 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.difflib.DiffUtils;
@@ -22,15 +22,15 @@ final class DocumentRef {
     String name = "";
 
     @Mixin
-    Place place = new Place();
+    LocationOptions location = new LocationOptions();
 
     String path(String suffix) {
-        return "/documents/" + AccessApi.segment("DOCUMENT", name) + suffix + place.query();
+        return "/documents/" + AccessApi.encodePathSegment("DOCUMENT", name) + suffix + location.query();
     }
 
     @Override
     public String toString() {
-        return place.describe(name);
+        return location.describe(name);
     }
 
     /** Fetches the document's published version and its canary release, including their content. */
@@ -42,7 +42,7 @@ final class DocumentRef {
         return api.get(path("/history/" + version) + "&format=json");
     }
 
-    JsonNode canaryOf(JsonNode document) {
+    JsonNode requireCanary(JsonNode document) {
         if (!document.has("gray")) {
             throw new CommandException(CommandException.FAILED, this + " has no canary release");
         }
@@ -55,8 +55,8 @@ final class DocumentRef {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --version or --canary");
         }
         ConfigApi api = new ConfigApi(context);
-        JsonNode found = version != null ? readVersion(api, version) : isCanary ? canaryOf(read(api)) : read(api);
-        if (!context.options().form.equals("simple")) {
+        JsonNode found = version != null ? readVersion(api, version) : isCanary ? requireCanary(read(api)) : read(api);
+        if (!context.options().outputFormat.equals("simple")) {
             api.printer()
                     .printRows(
                             found,
@@ -72,7 +72,7 @@ final class DocumentRef {
             found.path("content")
                     .asText()
                     .lines()
-                    .forEach(line -> context.terminal().println(printable(line)));
+                    .forEach(line -> context.terminal().println(replaceControlCharacters(line)));
         } else {
             context.terminal().out().writeBytes(found.path("content").asText().getBytes(StandardCharsets.UTF_8));
         }
@@ -85,13 +85,13 @@ final class DocumentRef {
                         found,
                         found.path("versions")
                                 .valueStream()
-                                .<JsonNode>map(one -> ConfigCommands.printableRow(
-                                                one, "version", "time", "user", "address", "comment")
+                                .<JsonNode>map(item -> ConfigCommands.printableRow(
+                                                item, "version", "time", "user", "address", "comment")
                                         .put(
                                                 "action",
-                                                one.has("labels")
-                                                        ? "canary for " + ruleOf(one)
-                                                        : one.path("action").asText()))
+                                                item.has("labels")
+                                                        ? "canary for " + describeCanaryRule(item)
+                                                        : item.path("action").asText()))
                                 .toList(),
                         "version",
                         "action",
@@ -101,8 +101,8 @@ final class DocumentRef {
                         "comment");
     }
 
-    static String ruleOf(JsonNode canary) {
-        return printable(Stream.of(
+    static String describeCanaryRule(JsonNode canary) {
+        return replaceControlCharacters(Stream.of(
                         canary.path("labels").valueStream().map(label -> "label " + label.asText()),
                         canary.path("addresses").valueStream().map(JsonNode::asText),
                         Stream.of(canary.path("percent").asInt())
@@ -123,7 +123,7 @@ final class DocumentRef {
             diff = api.getText(path("/diff") + (from == null ? "" : "&from=" + from) + (to == null ? "" : "&to=" + to));
         } else {
             JsonNode base = from == null ? read(api) : readVersion(api, from);
-            diff = diff(base, file.toString(), Publication.read(context, file, "", true));
+            diff = diff(base, file.toString(), DocumentPublisher.readFile(context, file, "", true));
         }
         api.printDiff(diff);
     }

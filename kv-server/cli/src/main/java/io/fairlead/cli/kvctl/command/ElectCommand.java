@@ -98,7 +98,7 @@ public final class ElectCommand implements Runnable {
             leaders.send(LeaderRequest.newBuilder()
                     .setName(LosslessUtf8.encode(name))
                     .build());
-            leaders.end();
+            leaders.halfClose();
             for (LeaderResponse leader = leaders.next(); leader != null; leader = leaders.next()) {
                 printLeader(RangeResponse.newBuilder()
                         .setHeader(leader.getHeader())

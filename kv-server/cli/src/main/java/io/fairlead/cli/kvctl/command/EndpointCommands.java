@@ -50,12 +50,12 @@ public final class EndpointCommands {
 
     /** One endpoint's response, or the reason why its request failed. */
     private record EndpointResponse<T>(
-            Endpoint endpoint, @Nullable T answer, String failure) {}
+            Endpoint endpoint, @Nullable T response, String failure) {}
 
-    private <T> List<EndpointResponse<T>> queryEndpoints(Function<Endpoint, T> question) {
+    private <T> List<EndpointResponse<T>> queryEndpoints(Function<Endpoint, T> query) {
         return MembershipClient.queryInParallel(new MembershipClient(session.client()).endpoints(cluster), endpoint -> {
             try {
-                return new EndpointResponse<>(endpoint, question.apply(endpoint), "");
+                return new EndpointResponse<>(endpoint, query.apply(endpoint), "");
             } catch (CallException e) {
                 return new EndpointResponse<T>(endpoint, null, e.reason());
             }
@@ -63,24 +63,25 @@ public final class EndpointCommands {
     }
 
     /** Returns the successful responses, and reports the failed endpoints on standard error. */
-    private <T> List<EndpointResponse<T>> keepSuccessful(List<EndpointResponse<T>> all, String what) {
-        for (EndpointResponse<T> said : all) {
-            if (said.answer == null) {
+    private <T> List<EndpointResponse<T>> keepSuccessful(List<EndpointResponse<T>> all, String description) {
+        for (EndpointResponse<T> result : all) {
+            if (result.response == null) {
                 session.terminal()
-                        .warn("Failed to get the " + what + " of endpoint " + said.endpoint + " (" + said.failure
-                                + ")");
+                        .warn("Failed to get the " + description + " of endpoint " + result.endpoint + " ("
+                                + result.failure + ")");
             }
         }
-        return all.stream().filter(said -> said.answer != null).toList();
+        return all.stream().filter(result -> result.response != null).toList();
     }
 
-    private static int exitCode(List<?> answers, List<?> all) {
-        return answers.size() == all.size() ? 0 : CommandException.FAILED;
+    private static int exitCode(List<?> responses, List<?> all) {
+        return responses.size() == all.size() ? 0 : CommandException.FAILED;
     }
 
-    private static <T> List<Map<String, Object>> json(List<EndpointResponse<T>> answers, String name) {
-        return answers.stream()
-                .map(said -> GoJson.object("Endpoint", said.endpoint.text(), name, Objects.requireNonNull(said.answer)))
+    private static <T> List<Map<String, Object>> json(List<EndpointResponse<T>> responses, String name) {
+        return responses.stream()
+                .map(result -> GoJson.object(
+                        "Endpoint", result.endpoint.text(), name, Objects.requireNonNull(result.response)))
                 .toList();
     }
 
@@ -89,9 +90,10 @@ public final class EndpointCommands {
                     + " active alarm also makes a member unhealthy.",
             footer = {"  kvctl endpoint health", "  kvctl endpoint health --cluster"})
     int health() {
-        List<Health> all = queryEndpoints(this::health).stream()
-                .map(said ->
-                        said.answer == null ? new Health(said.endpoint.text(), false, "", said.failure) : said.answer)
+        List<Health> all = queryEndpoints(this::checkHealth).stream()
+                .map(result -> result.response == null
+                        ? new Health(result.endpoint.text(), false, "", result.failure)
+                        : result.response)
                 .toList();
         session.print(new HealthResult(all));
         if (all.stream().allMatch(Health::isHealthy)) {
@@ -114,7 +116,7 @@ public final class EndpointCommands {
      * Checks an endpoint with a linearizable read and an alarm query. A permission error counts as healthy, as in
      * etcdctl.
      */
-    private Health health(Endpoint endpoint) {
+    private Health checkHealth(Endpoint endpoint) {
         long start = System.nanoTime();
         String error = "";
         try {
@@ -158,7 +160,7 @@ public final class EndpointCommands {
             for (Health health : all) {
                 if (health.isHealthy) {
                     terminal.out()
-                            .println(health.endpoint + " is " + terminal.in(Terminal.Color.GOOD, "healthy")
+                            .println(health.endpoint + " is " + terminal.colorize(Terminal.Color.GOOD, "healthy")
                                     + ": successfully committed proposal: took = " + health.took);
                 } else {
                     terminal.warn(health.endpoint + " is unhealthy: failed to commit proposal: " + health.error);
@@ -169,19 +171,19 @@ public final class EndpointCommands {
         @Override
         public Table toTable() {
             Table table = new Table("endpoint", "health", "took", "error");
-            all.forEach(
-                    health -> table.row(health.endpoint, String.valueOf(health.isHealthy), health.took, health.error));
+            all.forEach(health ->
+                    table.addRow(health.endpoint, String.valueOf(health.isHealthy), health.took, health.error));
             return table;
         }
 
         @Override
         public void printFields(FieldPrinter fields) {
             for (Health health : all) {
-                fields.text("Endpoint", health.endpoint);
-                fields.value("Health", health.isHealthy);
-                fields.value("Took", health.took);
-                fields.value("Error", health.error);
-                fields.blank();
+                fields.printQuoted("Endpoint", health.endpoint);
+                fields.printValue("Health", health.isHealthy);
+                fields.printValue("Took", health.took);
+                fields.printValue("Error", health.error);
+                fields.printBlankLine();
             }
         }
 
@@ -201,12 +203,12 @@ public final class EndpointCommands {
                         "etcdserverpb.Maintenance/Status",
                         StatusRequest.getDefaultInstance(),
                         StatusResponse.parser()));
-        List<EndpointResponse<StatusResponse>> answers = keepSuccessful(all, "status");
-        session.print(new StatusResult(answers));
-        return exitCode(answers, all);
+        List<EndpointResponse<StatusResponse>> responses = keepSuccessful(all, "status");
+        session.print(new StatusResult(responses));
+        return exitCode(responses, all);
     }
 
-    private record StatusResult(List<EndpointResponse<StatusResponse>> answers) implements CommandResult {
+    private record StatusResult(List<EndpointResponse<StatusResponse>> responses) implements CommandResult {
         /** Prints fewer columns on a terminal, where the full table would be too wide. */
         @Override
         public void printSimple(Terminal terminal) {
@@ -219,10 +221,10 @@ public final class EndpointCommands {
 
         private Table compactTable() {
             Table table = new Table("endpoint", "ID", "version", "size", "role", "term", "index", "applied", "errors");
-            for (EndpointResponse<StatusResponse> said : answers) {
-                StatusResponse status = Objects.requireNonNull(said.answer);
-                table.row(
-                        said.endpoint.text(),
+            for (EndpointResponse<StatusResponse> result : responses) {
+                StatusResponse status = Objects.requireNonNull(result.response);
+                table.addRow(
+                        result.endpoint.text(),
                         Long.toHexString(status.getHeader().getMemberId()),
                         status.getVersion(),
                         ByteSizes.format(status.getDbSize()),
@@ -258,10 +260,10 @@ public final class EndpointCommands {
                     "errors",
                     "downgrade target version",
                     "downgrade enabled");
-            for (EndpointResponse<StatusResponse> said : answers) {
-                StatusResponse status = Objects.requireNonNull(said.answer);
-                table.row(
-                        said.endpoint.text(),
+            for (EndpointResponse<StatusResponse> result : responses) {
+                StatusResponse status = Objects.requireNonNull(result.response);
+                table.addRow(
+                        result.endpoint.text(),
                         Long.toHexString(status.getHeader().getMemberId()),
                         status.getVersion(),
                         status.getStorageVersion(),
@@ -283,29 +285,30 @@ public final class EndpointCommands {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            for (EndpointResponse<StatusResponse> said : answers) {
-                StatusResponse status = Objects.requireNonNull(said.answer);
-                fields.header(status);
-                fields.text("Version", status.getVersion());
-                fields.text("StorageVersion", status.getStorageVersion());
-                fields.value("DBSize", status.getDbSize());
-                fields.value("DBSizeInUse", status.getDbSizeInUse());
-                fields.value("Leader", Long.toUnsignedString(status.getLeader()));
-                fields.value("IsLearner", status.getIsLearner());
-                fields.value("RaftIndex", Long.toUnsignedString(status.getRaftIndex()));
-                fields.value("RaftTerm", Long.toUnsignedString(status.getRaftTerm()));
-                fields.value("RaftAppliedIndex", Long.toUnsignedString(status.getRaftAppliedIndex()));
-                fields.value("Errors", "[" + String.join(" ", status.getErrorsList()) + "]");
-                fields.text("Endpoint", said.endpoint.text());
-                fields.text("DowngradeTargetVersion", status.getDowngradeInfo().getTargetVersion());
-                fields.value("DowngradeEnabled", status.getDowngradeInfo().getEnabled());
-                fields.blank();
+            for (EndpointResponse<StatusResponse> result : responses) {
+                StatusResponse status = Objects.requireNonNull(result.response);
+                fields.printHeader(status);
+                fields.printQuoted("Version", status.getVersion());
+                fields.printQuoted("StorageVersion", status.getStorageVersion());
+                fields.printValue("DBSize", status.getDbSize());
+                fields.printValue("DBSizeInUse", status.getDbSizeInUse());
+                fields.printValue("Leader", Long.toUnsignedString(status.getLeader()));
+                fields.printValue("IsLearner", status.getIsLearner());
+                fields.printValue("RaftIndex", Long.toUnsignedString(status.getRaftIndex()));
+                fields.printValue("RaftTerm", Long.toUnsignedString(status.getRaftTerm()));
+                fields.printValue("RaftAppliedIndex", Long.toUnsignedString(status.getRaftAppliedIndex()));
+                fields.printValue("Errors", "[" + String.join(" ", status.getErrorsList()) + "]");
+                fields.printQuoted("Endpoint", result.endpoint.text());
+                fields.printQuoted(
+                        "DowngradeTargetVersion", status.getDowngradeInfo().getTargetVersion());
+                fields.printValue("DowngradeEnabled", status.getDowngradeInfo().getEnabled());
+                fields.printBlankLine();
             }
         }
 
         @Override
         public Object toJson() {
-            return EndpointCommands.json(answers, "Status");
+            return EndpointCommands.json(responses, "Status");
         }
     }
 
@@ -322,12 +325,12 @@ public final class EndpointCommands {
         HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
         List<EndpointResponse<HashKVResponse>> all = queryEndpoints(endpoint -> session.client()
                 .callMember(endpoint, "etcdserverpb.Maintenance/HashKV", request, HashKVResponse.parser()));
-        List<EndpointResponse<HashKVResponse>> answers = keepSuccessful(all, "hash");
-        session.print(new HashResult(answers));
-        return exitCode(answers, all);
+        List<EndpointResponse<HashKVResponse>> responses = keepSuccessful(all, "hash");
+        session.print(new HashResult(responses));
+        return exitCode(responses, all);
     }
 
-    private record HashResult(List<EndpointResponse<HashKVResponse>> answers) implements CommandResult {
+    private record HashResult(List<EndpointResponse<HashKVResponse>> responses) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {
             toTable().printSimple(terminal);
@@ -336,10 +339,10 @@ public final class EndpointCommands {
         @Override
         public Table toTable() {
             Table table = new Table("endpoint", "hash", "hash_revision");
-            for (EndpointResponse<HashKVResponse> said : answers) {
-                HashKVResponse hash = Objects.requireNonNull(said.answer);
-                table.row(
-                        said.endpoint.text(),
+            for (EndpointResponse<HashKVResponse> result : responses) {
+                HashKVResponse hash = Objects.requireNonNull(result.response);
+                table.addRow(
+                        result.endpoint.text(),
                         Integer.toUnsignedString(hash.getHash()),
                         String.valueOf(hash.getHashRevision()));
             }
@@ -348,19 +351,19 @@ public final class EndpointCommands {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            for (EndpointResponse<HashKVResponse> said : answers) {
-                HashKVResponse hash = Objects.requireNonNull(said.answer);
-                fields.header(hash);
-                fields.text("Endpoint", said.endpoint.text());
-                fields.value("Hash", Integer.toUnsignedString(hash.getHash()));
-                fields.value("HashRevision", hash.getHashRevision());
-                fields.blank();
+            for (EndpointResponse<HashKVResponse> result : responses) {
+                HashKVResponse hash = Objects.requireNonNull(result.response);
+                fields.printHeader(hash);
+                fields.printQuoted("Endpoint", result.endpoint.text());
+                fields.printValue("Hash", Integer.toUnsignedString(hash.getHash()));
+                fields.printValue("HashRevision", hash.getHashRevision());
+                fields.printBlankLine();
             }
         }
 
         @Override
         public Object toJson() {
-            return EndpointCommands.json(answers, "HashKV");
+            return EndpointCommands.json(responses, "HashKV");
         }
     }
 }

@@ -34,12 +34,12 @@ public final class ExplainCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<MemberStatus> members = StatusQueries.queryAll(session.client());
-        HttpApiClient pages = new HttpApiClient(session.client().config());
+        HttpApiClient http = new HttpApiClient(session.client().config());
         List<ClusterDiagnostics.Finding> findings = ClusterDiagnostics.diagnose(
                 members,
-                getOrMissing(pages, "/cluster/v1/members"),
-                getOrMissing(pages, "/cluster/v1/hour"),
-                getOrMissing(pages, "/cluster/v1/slow-calls"));
+                getOrMissing(http, "/cluster/v1/members"),
+                getOrMissing(http, "/cluster/v1/hour"),
+                getOrMissing(http, "/cluster/v1/slow-calls"));
         session.print(new FindingsResult(members, findings));
         return findings.isEmpty() ? 0 : CommandException.FAILED;
     }
@@ -48,9 +48,9 @@ public final class ExplainCommand implements Callable<Integer> {
      * Fetches a diagnostic endpoint. Returns a missing node if access is denied, so that the other findings are still
      * reported.
      */
-    private static JsonNode getOrMissing(HttpApiClient pages, String path) {
+    private static JsonNode getOrMissing(HttpApiClient http, String path) {
         try {
-            return pages.get(path).orElse(MissingNode.getInstance());
+            return http.get(path).orElse(MissingNode.getInstance());
         } catch (CallException e) {
             return MissingNode.getInstance();
         }
@@ -72,7 +72,7 @@ public final class ExplainCommand implements Callable<Integer> {
                         .findFirst()
                         .orElse("an unknown member");
                 terminal.out()
-                        .println(terminal.in(Terminal.Color.GOOD, "No problems found") + ": " + members.size()
+                        .println(terminal.colorize(Terminal.Color.GOOD, "No problems found") + ": " + members.size()
                                 + " members are reachable, and the leader is " + leader + ".");
             }
         }
@@ -80,8 +80,8 @@ public final class ExplainCommand implements Callable<Integer> {
         @Override
         public void printFields(FieldPrinter fields) {
             findings.forEach(finding -> {
-                fields.text("What", finding.problem());
-                fields.text("Cure", finding.remedy());
+                fields.printQuoted("What", finding.problem());
+                fields.printQuoted("Cure", finding.remedy());
             });
         }
 
@@ -95,7 +95,7 @@ public final class ExplainCommand implements Callable<Integer> {
         @Override
         public Table toTable() {
             Table table = new Table("problem", "remedy").alignLeft();
-            findings.forEach(finding -> table.row(finding.problem(), finding.remedy()));
+            findings.forEach(finding -> table.addRow(finding.problem(), finding.remedy()));
             return table;
         }
     }

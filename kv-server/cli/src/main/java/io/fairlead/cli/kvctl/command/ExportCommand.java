@@ -53,7 +53,7 @@ public final class ExportCommand implements Runnable {
     @Option(
             names = "--leased",
             description = "Also export keys that are attached to a lease. After an import they no longer expire.")
-    boolean takesLeased;
+    boolean includesLeased;
 
     public ExportCommand(CommandContext session) {
         this.session = session;
@@ -80,7 +80,7 @@ public final class ExportCommand implements Runnable {
             try (KeyFileFormat.Sink out = KeyFileFormat.forPath(target).create(draft)) {
                 while (keys.hasNext()) {
                     KeyValue keyValue = keys.next();
-                    if (keyValue.getLease() != 0 && !takesLeased) {
+                    if (keyValue.getLease() != 0 && !includesLeased) {
                         leased++;
                     } else {
                         out.put(keyValue.getKey().substring(prefixBytes), keyValue.getValue());
@@ -94,7 +94,8 @@ public final class ExportCommand implements Runnable {
             throw new CommandException(CommandException.FAILED, "cannot write " + file + ": " + FileErrors.describe(e));
         }
         session.terminal()
-                .println("Exported " + Plurals.keys(written) + " at revision " + keys.revision() + " to " + file
+                .println("Exported " + Plurals.formatKeyCount(written) + " at revision " + keys.revision() + " to "
+                        + file
                         + (leased == 0 ? "" : "; skipped " + leased + " with a lease (use --leased to include them)")
                         + ".");
     }

@@ -91,25 +91,25 @@ public final class GetCommand implements Runnable {
             names = "--min-create-rev",
             paramLabel = "REV",
             description = "Return only keys that were created at or after REV.")
-    long oldestCreation;
+    long minCreateRevision;
 
     @Option(
             names = "--max-create-rev",
             paramLabel = "REV",
             description = "Return only keys that were created at or before REV.")
-    long newestCreation;
+    long maxCreateRevision;
 
     @Option(
             names = "--min-mod-rev",
             paramLabel = "REV",
             description = "Return only keys that were last modified at or after REV.")
-    long oldestChange;
+    long minModRevision;
 
     @Option(
             names = "--max-mod-rev",
             paramLabel = "REV",
             description = "Return only keys that were last modified at or before REV.")
-    long newestChange;
+    long maxModRevision;
 
     public GetCommand(CommandContext session) {
         this.session = session;
@@ -118,7 +118,7 @@ public final class GetCommand implements Runnable {
     @Override
     public void run() {
         RangeRequest request = buildRequest();
-        if (onlyValues && !session.options().form.equals("simple")) {
+        if (onlyValues && !session.options().outputFormat.equals("simple")) {
             throw badArguments("print-value-only is only for `--write-out=simple`");
         }
         session.print(new RangeResult(session.client().read("etcdserverpb.KV/Range", request, RangeResponse.parser())));
@@ -140,10 +140,10 @@ public final class GetCommand implements Runnable {
                 .setKeysOnly(keysOnly)
                 .setCountOnly(countOnly)
                 .setSerializable(isSerializable())
-                .setMinCreateRevision(oldestCreation)
-                .setMaxCreateRevision(newestCreation)
-                .setMinModRevision(oldestChange)
-                .setMaxModRevision(newestChange)
+                .setMinCreateRevision(minCreateRevision)
+                .setMaxCreateRevision(maxCreateRevision)
+                .setMinModRevision(minModRevision)
+                .setMaxModRevision(maxModRevision)
                 .build();
     }
 
@@ -206,10 +206,10 @@ public final class GetCommand implements Runnable {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
-            response.getKvsList().forEach(kv -> fields.keyValue("", kv));
-            fields.value("More", response.getMore());
-            fields.value("Count", response.getCount());
+            fields.printHeader(response);
+            response.getKvsList().forEach(kv -> fields.printKeyValue("", kv));
+            fields.printValue("More", response.getMore());
+            fields.printValue("Count", response.getCount());
         }
 
         @Override
@@ -221,9 +221,9 @@ public final class GetCommand implements Runnable {
         public Table toTable() {
             Table table = new Table("key", "value", "created", "modified", "version", "lease").alignLeft();
             for (KeyValue kv : response.getKvsList()) {
-                table.row(
-                        text(kv.getKey()),
-                        text(kv.getValue()),
+                table.addRow(
+                        escape(kv.getKey()),
+                        escape(kv.getValue()),
                         String.valueOf(kv.getCreateRevision()),
                         String.valueOf(kv.getModRevision()),
                         String.valueOf(kv.getVersion()),
@@ -232,7 +232,7 @@ public final class GetCommand implements Runnable {
             return table;
         }
 
-        private String text(ByteString bytes) {
+        private String escape(ByteString bytes) {
             return session.options().hex ? Escapes.hex(bytes) : Escapes.singleLine(bytes);
         }
     }

@@ -54,7 +54,7 @@ public final class GlobalOptions {
             defaultValue = "true",
             paramLabel = "true|false",
             description = "Also accept SRV records of endpoints without TLS. Default: true.")
-    boolean takesPlain = true;
+    boolean insecureDiscovery = true;
 
     @Option(
             names = {"-w", "--write-out"},
@@ -62,7 +62,7 @@ public final class GlobalOptions {
             paramLabel = "FORMAT",
             defaultValue = "simple",
             description = "Output format: simple, table, json, fields or protobuf. Default: simple.")
-    String form = "simple";
+    String outputFormat = "simple";
 
     @Option(names = "--hex", scope = ScopeType.INHERIT, description = "Print keys, values and IDs in hexadecimal.")
     boolean hex;
@@ -94,7 +94,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "CA certificates for verifying the members' TLS certificates.")
-    @Nullable File authorities;
+    @Nullable File caFile;
 
     @Option(
             names = "--cert",
@@ -115,7 +115,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             description = "Do not verify the members' TLS certificates. Insecure: an attacker on the network can read"
                     + " and modify all traffic.")
-    boolean trustsAnybody;
+    boolean skipsTlsVerification;
 
     @Option(
             names = "--insecure-transport",
@@ -126,7 +126,7 @@ public final class GlobalOptions {
             paramLabel = "true|false",
             description = "If true, endpoints that have no URL scheme use no TLS, unless --cacert or --cert is set."
                     + " If false, they use TLS. Default: true.")
-    boolean mayBePlain = true;
+    boolean insecureTransport = true;
 
     @Option(
             names = "--dial-timeout",
@@ -198,7 +198,7 @@ public final class GlobalOptions {
                         .map(String::strip)
                         .map(Endpoint::parse)
                         .toList(),
-                new ClientTlsConfig(authorities, certificate, key, trustsAnybody, !mayBePlain),
+                new ClientTlsConfig(caFile, certificate, key, skipsTlsVerification, !insecureTransport),
                 credentials(terminal),
                 apiToken,
                 dialTimeout,
@@ -211,7 +211,7 @@ public final class GlobalOptions {
     private List<String> resolveEndpoints() {
         return domain == null || domain.isEmpty()
                 ? endpoints
-                : new SrvDiscovery(domain, cluster, takesPlain).endpoints(SrvDiscovery.SYSTEM);
+                : new SrvDiscovery(domain, cluster, insecureDiscovery).endpoints(SrvDiscovery.SYSTEM);
     }
 
     private @Nullable String apiToken() {

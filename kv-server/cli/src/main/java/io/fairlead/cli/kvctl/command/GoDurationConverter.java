@@ -22,16 +22,18 @@ final class GoDurationConverter implements ITypeConverter<Duration> {
         long nanos = duration.toNanos();
         if (nanos >= 60_000_000_000L) {
             long minutes = nanos / 60_000_000_000L;
-            return (minutes >= 60 ? minutes / 60 + "h" : "") + minutes % 60 + "m" + decimal(nanos % 60_000_000_000L, 9)
-                    + "s";
+            return (minutes >= 60 ? minutes / 60 + "h" : "") + minutes % 60 + "m"
+                    + formatDecimal(nanos % 60_000_000_000L, 9) + "s";
         }
         if (nanos == 0 || nanos >= 1_000_000_000) {
-            return decimal(nanos, 9) + "s";
+            return formatDecimal(nanos, 9) + "s";
         }
-        return nanos >= 1_000_000 ? decimal(nanos, 6) + "ms" : nanos >= 1_000 ? decimal(nanos, 3) + "µs" : nanos + "ns";
+        return nanos >= 1_000_000
+                ? formatDecimal(nanos, 6) + "ms"
+                : nanos >= 1_000 ? formatDecimal(nanos, 3) + "µs" : nanos + "ns";
     }
 
-    private static String decimal(long nanos, int scale) {
+    private static String formatDecimal(long nanos, int scale) {
         return BigDecimal.valueOf(nanos, scale).stripTrailingZeros().toPlainString();
     }
 }

@@ -85,7 +85,7 @@ public final class HashKvCommand implements Runnable {
         @Override
         public Table toTable() {
             return new Table("hash", "hash revision", "compact revision")
-                    .row(
+                    .addRow(
                             Integer.toUnsignedString(hash.getHash()),
                             String.valueOf(hash.getHashRevision()),
                             String.valueOf(hash.getCompactRevision()));
@@ -93,9 +93,9 @@ public final class HashKvCommand implements Runnable {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.value("Hash", Integer.toUnsignedString(hash.getHash()));
-            fields.value("Hash revision", hash.getHashRevision());
-            fields.value("Compact revision", hash.getCompactRevision());
+            fields.printValue("Hash", Integer.toUnsignedString(hash.getHash()));
+            fields.printValue("Hash revision", hash.getHashRevision());
+            fields.printValue("Compact revision", hash.getCompactRevision());
         }
 
         @Override

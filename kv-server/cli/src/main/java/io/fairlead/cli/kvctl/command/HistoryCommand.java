@@ -80,9 +80,9 @@ public final class HistoryCommand implements Runnable {
         @Override
         public void printFields(FieldPrinter fields) {
             for (Event event : events) {
-                fields.value("Type", event.getType());
-                fields.keyValue("", event.getKv());
-                fields.blank();
+                fields.printValue("Type", event.getType());
+                fields.printKeyValue("", event.getKv());
+                fields.printBlankLine();
             }
         }
 
@@ -114,7 +114,7 @@ public final class HistoryCommand implements Runnable {
                     row.add(Escapes.singleLine(kv.getKey()));
                 }
                 row.add(Escapes.singleLine(kv.getValue()));
-                table.row(row.toArray(String[]::new));
+                table.addRow(row.toArray(String[]::new));
             }
             return table;
         }

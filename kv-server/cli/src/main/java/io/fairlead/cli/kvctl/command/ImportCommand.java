@@ -42,9 +42,9 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportCommand implements Runnable {
     /** The maximum number of keys per transaction, chosen to stay within etcd's default limit. */
-    private static final int MOST_KEYS = 100;
+    private static final int MAX_BATCH_KEYS = 100;
 
-    private static final int MOST_BYTES = 512 << 10;
+    private static final int MAX_BATCH_BYTES = 512 << 10;
 
     private final CommandContext session;
 
@@ -59,7 +59,7 @@ public final class ImportCommand implements Runnable {
     @Nullable Path file;
 
     @Option(names = "--dry-run", description = "Print how many keys would change, without changing them.")
-    boolean onlyCounts;
+    boolean isDryRun;
 
     @Option(
             names = "--charset",
@@ -74,7 +74,7 @@ public final class ImportCommand implements Runnable {
     private final Map<ByteString, PutRequest> batch = new LinkedHashMap<>();
 
     private long batchBytes;
-    private long seen;
+    private long keysRead;
 
     public ImportCommand(CommandContext session) {
         this.session = session;
@@ -86,50 +86,54 @@ public final class ImportCommand implements Runnable {
         if (!Files.exists(source)) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "no such file or directory: " + source);
         }
-        KeyFileFormat form = KeyFileFormat.forPath(source);
-        if (form instanceof DirectoryFormat && !Files.isDirectory(source)) {
+        KeyFileFormat format = KeyFileFormat.forPath(source);
+        if (format instanceof DirectoryFormat && !Files.isDirectory(source)) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,
                     source
                             + " is not a .jsonl, .yaml or .properties file or a directory\n  to store a file as"
                             + " a single value, run: kvctl put KEY < FILE");
         }
-        if (form instanceof DirectoryFormat && !charset.isEmpty()) {
+        if (format instanceof DirectoryFormat && !charset.isEmpty()) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,
                     "--charset does not apply to a directory, whose files are imported as bytes");
         }
-        ByteString above = LosslessUtf8.encode(prefix);
+        ByteString keyPrefix = LosslessUtf8.encode(prefix);
         long changed;
         try (PutBatchPipeline batches = new PutBatchPipeline(this::putChanged);
                 ProgressBar progress = new ProgressBar(session.terminal(), "import", 0)) {
             try {
-                form.read(new SourceFile(source, charset, !skipsValidation, session.terminal()::warn), (key, value) -> {
-                    add(above.concat(key), value, batches);
-                    progress.update(seen);
-                });
+                format.read(
+                        new SourceFile(source, charset, !skipsValidation, session.terminal()::warn), (key, value) -> {
+                            addToBatch(keyPrefix.concat(key), value, batches);
+                            progress.update(keysRead);
+                        });
             } catch (IOException e) {
                 changed = batches.awaitAll();
                 throw new CommandException(
                         CommandException.FAILED,
                         FileErrors.describe(e)
-                                + (changed == 0 ? "" : "\n  changed before the error: " + Plurals.keys(changed)));
+                                + (changed == 0
+                                        ? ""
+                                        : "\n  changed before the error: " + Plurals.formatKeyCount(changed)));
             }
             flush(batches);
             changed = batches.awaitAll();
         }
         session.terminal()
-                .println((onlyCounts ? "Would change " : "Changed ") + changed + " of " + Plurals.keys(seen) + ".");
+                .println((isDryRun ? "Would change " : "Changed ") + changed + " of " + Plurals.formatKeyCount(keysRead)
+                        + ".");
     }
 
-    private void add(ByteString key, ByteString value, PutBatchPipeline batches) {
+    private void addToBatch(ByteString key, ByteString value, PutBatchPipeline batches) {
         long bytes = (long) key.size() + value.size();
-        if (batch.size() == MOST_KEYS || (!batch.isEmpty() && batchBytes + bytes > MOST_BYTES)) {
+        if (batch.size() == MAX_BATCH_KEYS || (!batch.isEmpty() && batchBytes + bytes > MAX_BATCH_BYTES)) {
             flush(batches);
         }
         batch.put(key, PutRequest.newBuilder().setKey(key).setValue(value).build());
         batchBytes += bytes;
-        seen++;
+        keysRead++;
     }
 
     private void flush(PutBatchPipeline batches) {
@@ -141,7 +145,7 @@ public final class ImportCommand implements Runnable {
     /** Writes the keys that are missing or have a different value, and returns their number. */
     private int putChanged(Map<ByteString, PutRequest> all) {
         List<PutRequest> puts = findChanged(all);
-        if (!puts.isEmpty() && !onlyCounts) {
+        if (!puts.isEmpty() && !isDryRun) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             puts.forEach(put -> txn.addSuccess(RequestOp.newBuilder().setRequestPut(put)));
             TxnResponse unused = session.client().write("etcdserverpb.KV/Txn", txn.build(), TxnResponse.parser());

@@ -75,12 +75,12 @@ record KeyDifference(
 
     /** Prints the difference in diff style: the old value after a minus sign, and the new value after a plus sign. */
     void print(Terminal terminal) {
-        terminal.out().println(terminal.in(Terminal.Color.BOLD, "@@ " + Escapes.singleLine(key)));
+        terminal.out().println(terminal.colorize(Terminal.Color.BOLD, "@@ " + Escapes.singleLine(key)));
         if (before != null) {
-            terminal.out().println(terminal.in(Terminal.Color.BAD, "- " + Escapes.singleLine(before.getValue())));
+            terminal.out().println(terminal.colorize(Terminal.Color.BAD, "- " + Escapes.singleLine(before.getValue())));
         }
         if (after != null) {
-            terminal.out().println(terminal.in(Terminal.Color.GOOD, "+ " + Escapes.singleLine(after.getValue())));
+            terminal.out().println(terminal.colorize(Terminal.Color.GOOD, "+ " + Escapes.singleLine(after.getValue())));
         }
     }
 }

@@ -56,9 +56,9 @@ public final class LeaseCommands {
 
             @Override
             public void printFields(FieldPrinter fields) {
-                fields.header(granted);
-                fields.id("ID", granted.getID(), "%016x");
-                fields.value("TTL", granted.getTTL());
+                fields.printHeader(granted);
+                fields.printId("ID", granted.getID(), "%016x");
+                fields.printValue("TTL", granted.getTTL());
             }
 
             @Override
@@ -134,11 +134,11 @@ public final class LeaseCommands {
 
             @Override
             public void printFields(FieldPrinter fields) {
-                fields.header(lease);
-                fields.id("ID", id, "%016x");
-                fields.value("TTL", lease.getTTL());
-                fields.value("GrantedTTL", lease.getGrantedTTL());
-                lease.getKeysList().forEach(key -> fields.text("Key", key));
+                fields.printHeader(lease);
+                fields.printId("ID", id, "%016x");
+                fields.printValue("TTL", lease.getTTL());
+                fields.printValue("GrantedTTL", lease.getGrantedTTL());
+                lease.getKeysList().forEach(key -> fields.printQuoted("Key", key));
             }
 
             @Override
@@ -176,8 +176,8 @@ public final class LeaseCommands {
 
             @Override
             public void printFields(FieldPrinter fields) {
-                fields.header(found);
-                found.getLeasesList().forEach(lease -> fields.id("ID", lease.getID(), "%016x"));
+                fields.printHeader(found);
+                found.getLeasesList().forEach(lease -> fields.printId("ID", lease.getID(), "%016x"));
             }
 
             @Override
@@ -223,7 +223,7 @@ public final class LeaseCommands {
             renewed = renewal.renewWhenAvailable(failure ->
                     session.terminal().err().println("cannot renew the lease, retrying: " + failure.reason()));
         }
-        if (session.options().form.equals("simple")) {
+        if (session.options().outputFormat.equals("simple")) {
             session.terminal().println(format("lease %016x expired or revoked.", id));
         }
     }
@@ -237,9 +237,9 @@ public final class LeaseCommands {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
-            fields.id("ID", response.getID(), "%016x");
-            fields.value("TTL", response.getTTL());
+            fields.printHeader(response);
+            fields.printId("ID", response.getID(), "%016x");
+            fields.printValue("TTL", response.getTTL());
         }
 
         @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  kvctl lock nightly-backup", "  kvctl lock nightly-backup -- ./backup.sh --full"})
 public final class LockCommand implements Callable<Integer> {
     private final CommandContext session;
-    private final List<String> behind;
+    private final List<String> programArguments;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock, which is used as a key prefix.")
     private String name = "";
@@ -49,16 +49,16 @@ public final class LockCommand implements Callable<Integer> {
     /**
      * Creates the command.
      *
-     * @param behind the arguments after {@code --}
+     * @param programArguments the arguments after {@code --}
      */
-    public LockCommand(CommandContext session, List<String> behind) {
+    public LockCommand(CommandContext session, List<String> programArguments) {
         this.session = session;
-        this.behind = behind;
+        this.programArguments = programArguments;
     }
 
     @Override
     public Integer call() {
-        command.addAll(behind);
+        command.addAll(programArguments);
         try (SessionLease lease = SessionLease.grant(session, ttl)) {
             LockResponse lock = session.client()
                     .callWithoutTimeout(

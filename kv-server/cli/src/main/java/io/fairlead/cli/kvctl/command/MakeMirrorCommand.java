@@ -76,13 +76,13 @@ public final class MakeMirrorCommand implements Runnable {
             defaultValue = "128",
             description = "Maximum number of operations per transaction in the destination cluster. The changes of"
                     + " one revision are copied in one transaction, up to this limit. Default: 128.")
-    private int most;
+    private int maxTxnOps;
 
     @Option(
             names = "--dest-cacert",
             paramLabel = "FILE",
             description = "CA certificates for verifying the destination's TLS certificate.")
-    private @Nullable File authorities;
+    private @Nullable File caFile;
 
     @Option(
             names = "--dest-cert",
@@ -101,7 +101,7 @@ public final class MakeMirrorCommand implements Runnable {
             paramLabel = "true|false",
             description = "If true, an ENDPOINT that has no URL scheme uses no TLS, unless a certificate is set. If"
                     + " false, it uses TLS. Default: true.")
-    private boolean mayBePlain;
+    private boolean insecureTransport;
 
     @Option(
             names = "--dest-user",
@@ -136,10 +136,10 @@ public final class MakeMirrorCommand implements Runnable {
         GlobalOptions own = session.options();
         GlobalOptions other = new GlobalOptions();
         other.endpoints = List.of(destination);
-        other.authorities = authorities;
+        other.caFile = caFile;
         other.certificate = certificate;
         other.key = key;
-        other.mayBePlain = mayBePlain;
+        other.insecureTransport = insecureTransport;
         other.user = user;
         other.password = password;
         other.dialTimeout = own.dialTimeout;
@@ -207,7 +207,7 @@ public final class MakeMirrorCommand implements Runnable {
                             "etcdserver: mvcc: required revision has been compacted\n  restart the mirror"
                                     + " without --rev");
                 }
-                copy(other, changes.getEventsList());
+                applyEvents(other, changes.getEventsList());
             }
         }
     }
@@ -216,23 +216,23 @@ public final class MakeMirrorCommand implements Runnable {
      * Applies watch events to the destination, with one transaction per source revision, split at
      * {@code --max-txn-ops}.
      */
-    private void copy(ClusterClient other, List<Event> events) {
-        List<RequestOp> together = new ArrayList<>();
+    private void applyEvents(ClusterClient other, List<Event> events) {
+        List<RequestOp> batch = new ArrayList<>();
         long last = 0;
         for (Event event : events) {
             long changed = event.getKv().getModRevision();
-            if (together.size() == most || (changed > last && !together.isEmpty())) {
-                commit(other, together);
+            if (batch.size() == maxTxnOps || (changed > last && !batch.isEmpty())) {
+                commit(other, batch);
             }
             last = changed;
-            together.add(operation(event));
+            batch.add(toRequestOp(event));
         }
-        if (!together.isEmpty()) {
-            commit(other, together);
+        if (!batch.isEmpty()) {
+            commit(other, batch);
         }
     }
 
-    private RequestOp operation(Event event) {
+    private RequestOp toRequestOp(Event event) {
         return event.getType() == Event.EventType.PUT
                 ? RequestOp.newBuilder()
                         .setRequestPut(toPutRequest(event.getKv()))
@@ -243,13 +243,13 @@ public final class MakeMirrorCommand implements Runnable {
                         .build();
     }
 
-    private void commit(ClusterClient other, List<RequestOp> together) {
+    private void commit(ClusterClient other, List<RequestOp> batch) {
         TxnResponse unused = other.write(
                 "etcdserverpb.KV/Txn",
-                TxnRequest.newBuilder().addAllSuccess(together).build(),
+                TxnRequest.newBuilder().addAllSuccess(batch).build(),
                 TxnResponse.parser());
-        recordCopied(together.size());
-        together.clear();
+        recordCopied(batch.size());
+        batch.clear();
     }
 
     private void recordCopied(int more) {

@@ -71,7 +71,7 @@ public final class MemberCommands {
         public Table toTable() {
             Table table = new Table("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner");
             for (Member member : response.getMembersList()) {
-                table.row(
+                table.addRow(
                         Long.toHexString(member.getID()),
                         member.getName().isEmpty() ? "unstarted" : "started",
                         member.getName(),
@@ -84,14 +84,14 @@ public final class MemberCommands {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
+            fields.printHeader(response);
             for (Member member : response.getMembersList()) {
-                fields.id("ID", member.getID(), "%x");
-                fields.text("Name", member.getName());
-                member.getPeerURLsList().forEach(url -> fields.text("PeerURL", url));
-                member.getClientURLsList().forEach(url -> fields.text("ClientURL", url));
-                fields.value("IsLearner", member.getIsLearner());
-                fields.blank();
+                fields.printId("ID", member.getID(), "%x");
+                fields.printQuoted("Name", member.getName());
+                member.getPeerURLsList().forEach(url -> fields.printQuoted("PeerURL", url));
+                member.getClientURLsList().forEach(url -> fields.printQuoted("ClientURL", url));
+                fields.printValue("IsLearner", member.getIsLearner());
+                fields.printBlankLine();
             }
         }
 
@@ -219,8 +219,9 @@ public final class MemberCommands {
         printChange(promoted, promoted.getHeader(), id, "promoted in");
     }
 
-    private void printChange(Message response, ResponseHeader header, long id, String what) {
+    private void printChange(Message response, ResponseHeader header, long id, String description) {
         session.print(CommandResult.ofLine(
-                response, String.format(Locale.ROOT, "Member %16x %s cluster %16x", id, what, header.getClusterId())));
+                response,
+                String.format(Locale.ROOT, "Member %16x %s cluster %16x", id, description, header.getClusterId())));
     }
 }

@@ -104,8 +104,8 @@ public final class MemberReplaceCommand implements Runnable {
                         .map(member -> Endpoint.parse(member.getClientURLs(0)))
                         .toList(),
                 endpoint -> seesLeader(client, endpoint));
-        long answering = up.stream().filter(answers -> answers).count();
-        NewMemberCheck.quorumProblem(answering, rest.size()).ifPresent(problem -> {
+        long reachable = up.stream().filter(isUp -> isUp).count();
+        NewMemberCheck.quorumProblem(reachable, rest.size()).ifPresent(problem -> {
             throw new CommandException(
                     CommandException.FAILED,
                     "nothing was changed: " + problem + "\n  run 'kvctl explain' to diagnose the other members");

@@ -1,8 +1,8 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.documents;
+import static io.fairlead.cli.kvctl.command.ConfigApi.formatDocumentCount;
 import static io.fairlead.cli.kvctl.command.ConfigApi.nameOf;
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,7 +33,7 @@ public final class NamespaceCommands {
     }
 
     private static String path(String id) {
-        return "/namespaces/" + AccessApi.segment("NAMESPACE", id);
+        return "/namespaces/" + AccessApi.encodePathSegment("NAMESPACE", id);
     }
 
     @Command(
@@ -52,8 +52,8 @@ public final class NamespaceCommands {
         JsonNode ofServices = new AccessApi(context, RegistryApi.ROOT).get("/namespaces");
         Stream.of(found, ofServices)
                 .flatMap(list -> list.path("namespaces").valueStream())
-                .forEach(one -> all.computeIfAbsent(
-                                one.path("namespace").asText(),
+                .forEach(item -> all.computeIfAbsent(
+                                item.path("namespace").asText(),
                                 id -> Json.MAPPER
                                         .createObjectNode()
                                         .put("namespace", id)
@@ -62,7 +62,7 @@ public final class NamespaceCommands {
                                         .put("documents", 0)
                                         .put("services", 0)
                                         .put("instances", 0))
-                        .setAll((ObjectNode) one));
+                        .setAll((ObjectNode) item));
         ObjectNode json = Json.MAPPER.createObjectNode();
         json.putArray("namespaces").addAll(all.values());
         print(api, json, json.path("namespaces").valueStream(), LIST_COLUMNS);
@@ -73,7 +73,7 @@ public final class NamespaceCommands {
                 .printRows(
                         json,
                         namespaces
-                                .<JsonNode>map(one -> ConfigCommands.printableRow(one, columns))
+                                .<JsonNode>map(item -> ConfigCommands.printableRow(item, columns))
                                 .toList(),
                         columns);
     }
@@ -87,9 +87,9 @@ public final class NamespaceCommands {
             @Option(names = "--display-name", paramLabel = "TEXT", description = "The name to show in lists.") @Nullable String displayName,
             @Option(names = "--description", paramLabel = "TEXT", description = "What the namespace is for.") @Nullable String description) {
         ConfigApi api = new ConfigApi(context);
-        String changes = parameter("displayName", displayName) + parameter("description", description);
+        String changes = queryParameter("displayName", displayName) + queryParameter("description", description);
         JsonNode found =
-                changes.isEmpty() ? api.get(path(id)) : api.printer().change("PUT", path(id) + "?" + changes, null);
+                changes.isEmpty() ? api.get(path(id)) : api.printer().sendChange("PUT", path(id) + "?" + changes, null);
         print(api, found, Stream.of(found), COLUMNS);
     }
 
@@ -102,8 +102,8 @@ public final class NamespaceCommands {
             @Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id,
             @Mixin ConfigApi.Confirmation confirmation) {
         ConfigApi api = new ConfigApi(context);
-        Function<JsonNode, String> what = result -> "namespace " + id + " with "
-                + documents(result.path("documents").size());
+        Function<JsonNode, String> description = result -> "namespace " + id + " with "
+                + formatDocumentCount(result.path("documents").size());
         api.previewAndApply(
                         "DELETE",
                         path(id) + "?",
@@ -113,10 +113,10 @@ public final class NamespaceCommands {
                                 .printLines(
                                         result,
                                         result.path("documents").valueStream().toList(),
-                                        one -> "delete      " + nameOf(one),
+                                        item -> "delete      " + nameOf(item),
                                         "group",
                                         "document"),
-                        preview -> "Delete " + what.apply(preview) + "?")
-                .ifPresent(result -> api.say("Deleted " + what.apply(result) + "."));
+                        preview -> "Delete " + description.apply(preview) + "?")
+                .ifPresent(result -> api.printIfSimpleFormat("Deleted " + description.apply(result) + "."));
     }
 }

@@ -1,6 +1,6 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
 
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -16,6 +16,6 @@ abstract class NamespaceOptions {
     abstract @Nullable String group();
 
     final String query() {
-        return "?" + parameter("namespace", namespace) + parameter("group", group());
+        return "?" + queryParameter("namespace", namespace) + queryParameter("group", group());
     }
 }

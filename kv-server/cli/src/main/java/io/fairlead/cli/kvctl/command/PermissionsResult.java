@@ -17,18 +17,18 @@ record PermissionsResult(String role, AuthRoleGetResponse response) implements C
     public void printSimple(Terminal terminal) {
         terminal.println("Role " + role);
         terminal.println("KV Read:");
-        print(terminal, Permission.Type.WRITE);
+        printRanges(terminal, Permission.Type.WRITE);
         terminal.println("KV Write:");
-        print(terminal, Permission.Type.READ);
+        printRanges(terminal, Permission.Type.READ);
     }
 
     /** Prints the key ranges of all permissions except those of the excluded type. */
-    private void print(Terminal terminal, Permission.Type other) {
+    private void printRanges(Terminal terminal, Permission.Type excludedType) {
         if (role.equals("root") && response.getPermCount() == 0) {
             terminal.println(ALL);
         }
         for (Permission permission : response.getPermList()) {
-            if (permission.getPermType() != other) {
+            if (permission.getPermType() != excludedType) {
                 terminal.println("\t"
                         + formatRange(
                                 new RequestRange(permission.getKey(), permission.getRangeEnd()), permission.getKey()));
@@ -48,11 +48,11 @@ record PermissionsResult(String role, AuthRoleGetResponse response) implements C
 
     @Override
     public void printFields(FieldPrinter fields) {
-        fields.header(response);
+        fields.printHeader(response);
         for (Permission permission : response.getPermList()) {
-            fields.value("PermType", " " + permission.getPermType());
-            fields.text("Key", permission.getKey());
-            fields.text("RangeEnd", permission.getRangeEnd());
+            fields.printValue("PermType", " " + permission.getPermType());
+            fields.printQuoted("Key", permission.getKey());
+            fields.printQuoted("RangeEnd", permission.getRangeEnd());
         }
     }
 

@@ -19,11 +19,11 @@ import java.util.function.ToIntFunction;
  * a key run in order, so the last value of the key wins.
  */
 final class PutBatchPipeline implements AutoCloseable {
-    private static final int AT_ONCE = 8;
+    private static final int MAX_IN_FLIGHT = 8;
 
-    private final ToIntFunction<Map<ByteString, PutRequest>> work;
-    private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
-    private final Deque<PendingBatch> begun = new ArrayDeque<>();
+    private final ToIntFunction<Map<ByteString, PutRequest>> batchWriter;
+    private final ExecutorService threads = Executors.newFixedThreadPool(MAX_IN_FLIGHT);
+    private final Deque<PendingBatch> inFlight = new ArrayDeque<>();
     private final Set<ByteString> keys = new HashSet<>();
     private long changed;
 
@@ -32,18 +32,18 @@ final class PutBatchPipeline implements AutoCloseable {
     /**
      * Creates the pipeline.
      *
-     * @param work writes one batch, and returns the number of changed keys
+     * @param batchWriter writes one batch, and returns the number of changed keys
      */
-    PutBatchPipeline(ToIntFunction<Map<ByteString, PutRequest>> work) {
-        this.work = work;
+    PutBatchPipeline(ToIntFunction<Map<ByteString, PutRequest>> batchWriter) {
+        this.batchWriter = batchWriter;
     }
 
     /** Starts a batch. Blocks while too many batches are in flight, or one of them shares a key with this batch. */
     void submit(Map<ByteString, PutRequest> batch) {
-        awaitPendingAtMost(batch.keySet().stream().anyMatch(keys::contains) ? 0 : AT_ONCE - 1);
+        awaitPendingAtMost(batch.keySet().stream().anyMatch(keys::contains) ? 0 : MAX_IN_FLIGHT - 1);
         keys.addAll(batch.keySet());
-        begun.add(
-                new PendingBatch(batch.keySet(), CompletableFuture.supplyAsync(() -> work.applyAsInt(batch), threads)));
+        inFlight.add(new PendingBatch(
+                batch.keySet(), CompletableFuture.supplyAsync(() -> batchWriter.applyAsInt(batch), threads)));
     }
 
     /** Waits for all batches, and returns the total number of changed keys. */
@@ -53,8 +53,8 @@ final class PutBatchPipeline implements AutoCloseable {
     }
 
     private void awaitPendingAtMost(int left) {
-        while (begun.size() > left) {
-            PendingBatch first = begun.remove();
+        while (inFlight.size() > left) {
+            PendingBatch first = inFlight.remove();
             try {
                 changed += first.changed.join();
             } catch (CompletionException e) {

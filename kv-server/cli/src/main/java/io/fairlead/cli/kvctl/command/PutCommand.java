@@ -114,9 +114,9 @@ public final class PutCommand implements Runnable {
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
+            fields.printHeader(response);
             if (response.hasPrevKv()) {
-                fields.keyValue("Prev", response.getPrevKv());
+                fields.printKeyValue("Prev", response.getPrevKv());
             }
         }
 

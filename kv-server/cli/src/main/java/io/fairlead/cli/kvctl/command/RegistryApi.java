@@ -1,7 +1,7 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
-import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -28,7 +28,7 @@ final class RegistryApi {
 
     /** A request that changes one instance. {@code pastTenseVerb} starts the line that reports its success. */
     record Change(
-            String done,
+            String pastTenseVerb,
             String method,
             String suffix,
             String parameters,
@@ -38,18 +38,19 @@ final class RegistryApi {
         this.api = new AccessApi(context, ROOT);
     }
 
-    void list(@Nullable String text, Place place, boolean isEverywhere, boolean onlyUnhealthy) {
-        JsonNode found = api.get("/summary?" + parameter("namespace", place.namespace) + parameter("q", text)
-                + (isEverywhere ? "&allNamespaces" : ""));
+    void list(@Nullable String text, LocationOptions location, boolean allNamespaces, boolean onlyUnhealthy) {
+        JsonNode found = api.get("/summary?" + queryParameter("namespace", location.namespace)
+                + queryParameter("q", text) + (allNamespaces ? "&allNamespaces" : ""));
         List<JsonNode> services = Stream.concat(
                         found.path("lost")
                                 .valueStream()
                                 .map(lost ->
                                         ((ObjectNode) lost).put("instances", 0).put("available", 0)),
                         found.path("services").valueStream())
-                .filter(one -> place.group == null || one.path("group").asText().equals(place.group))
-                .filter(one -> !onlyUnhealthy || share(one) < 1)
-                .sorted(Comparator.comparingDouble(RegistryApi::share))
+                .filter(item ->
+                        location.group == null || item.path("group").asText().equals(location.group))
+                .filter(item -> !onlyUnhealthy || availableFraction(item) < 1)
+                .sorted(Comparator.comparingDouble(RegistryApi::availableFraction))
                 .map(JsonNode.class::cast)
                 .toList();
         ObjectNode json = Json.MAPPER.createObjectNode();
@@ -66,7 +67,7 @@ final class RegistryApi {
                 "protocols");
     }
 
-    private static double share(JsonNode service) {
+    private static double availableFraction(JsonNode service) {
         return service.path("available").asDouble()
                 / Math.max(1, service.path("instances").asInt());
     }
@@ -80,7 +81,7 @@ final class RegistryApi {
         for (String field : List.of("zones", "versions", "protocols")) {
             row.put(
                     field,
-                    printable(service.path(field)
+                    replaceControlCharacters(service.path(field)
                             .propertyStream()
                             .map(Map.Entry::getKey)
                             .filter(name -> !name.isEmpty())
@@ -90,19 +91,19 @@ final class RegistryApi {
     }
 
     /** Fetches a service. Fails if it has no instances, because its name or namespace is then probably misspelled. */
-    private JsonNode service(ServiceRef service) {
+    private JsonNode fetchService(ServiceRef service) {
         JsonNode found = api.get(service.path(""));
         if (found.path("instances").isEmpty()) {
             throw new CommandException(
                     CommandException.FAILED,
                     "the service " + service + " has no instances\n  run 'kvctl service list -A "
-                            + printable(service.name) + "' to find it");
+                            + replaceControlCharacters(service.name) + "' to find it");
         }
         return found;
     }
 
     void printInstances(ServiceRef service) {
-        JsonNode found = service(service);
+        JsonNode found = fetchService(service);
         api.printRows(
                 found,
                 found.path("instances")
@@ -127,16 +128,21 @@ final class RegistryApi {
 
     private static JsonNode instanceRow(JsonNode instance) {
         return ConfigCommands.printableRow(instance, "id", "weight", "zone")
-                .put("address", printable(addressOf(instance)))
+                .put("address", replaceControlCharacters(addressOf(instance)))
                 .put("status", instance.path("effectiveStatus").asText())
-                .put("version", printable(instance.at("/metadata/version").asText()))
-                .put("lastChange", printable(instance.at("/change/why").asText()));
+                .put(
+                        "version",
+                        replaceControlCharacters(
+                                instance.at("/metadata/version").asText()))
+                .put(
+                        "lastChange",
+                        replaceControlCharacters(instance.at("/change/why").asText()));
     }
 
     void printChecks(ServiceRef service) {
         ObjectNode all = Json.MAPPER.createObjectNode();
         ArrayNode checks = all.putArray("checks");
-        for (JsonNode instance : service(service).path("instances")) {
+        for (JsonNode instance : fetchService(service).path("instances")) {
             for (JsonNode check : instance.path("checks")) {
                 checks.addObject().put("instance", instance.path("id").asText()).setAll((ObjectNode) check);
             }
@@ -161,7 +167,7 @@ final class RegistryApi {
     }
 
     /** Applies a change to each instance in turn. All IDs are checked first, so a misspelled ID changes nothing. */
-    void change(ServiceRef service, List<String> ids, Change change) {
+    void changeInstances(ServiceRef service, List<String> ids, Change change) {
         if (ids.size() > 1) {
             ids.forEach(id -> withIdHint(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
         }
@@ -170,7 +176,7 @@ final class RegistryApi {
         try {
             for (String id : new LinkedHashSet<>(ids)) {
                 String path = service.instancePath(id, change.suffix) + change.parameters;
-                JsonNode result = withIdHint(service, id, () -> api.change(change.method, path, change.body));
+                JsonNode result = withIdHint(service, id, () -> api.sendChange(change.method, path, change.body));
                 results.add(
                         result.isObject()
                                 ? result
@@ -181,12 +187,13 @@ final class RegistryApi {
                 api.printLines(
                         json,
                         results.valueStream().toList(),
-                        one -> change.done + " " + printable(one.path("id").asText()) + " of " + service
+                        item -> change.pastTenseVerb + " "
+                                + replaceControlCharacters(item.path("id").asText()) + " of " + service
                                 + "."
-                                + (one.has("weight")
+                                + (item.has("weight")
                                         ? " It is "
-                                                + one.path("effectiveStatus").asText() + " with weight "
-                                                + one.path("weight").asText() + "."
+                                                + item.path("effectiveStatus").asText() + " with weight "
+                                                + item.path("weight").asText() + "."
                                         : ""),
                         "id",
                         "effectiveStatus",
@@ -203,24 +210,25 @@ final class RegistryApi {
             if (!e.isNotFound()) {
                 throw e;
             }
-            List<String> ids = idsAt(service, id);
+            List<String> ids = findIdsByAddress(service, id);
             String hint = ids.isEmpty()
-                    ? "run 'kvctl service get " + printable(service.name) + service.place.arguments()
+                    ? "run 'kvctl service get " + replaceControlCharacters(service.name) + service.location.arguments()
                             + "' to list the instance IDs"
-                    : printable(id + " is an address: use the instance ID instead: " + String.join(", ", ids));
+                    : replaceControlCharacters(
+                            id + " is an address: use the instance ID instead: " + String.join(", ", ids));
             throw new CommandException(e.exitCode(), e.getMessage() + "\n  " + hint);
         }
     }
 
     /** Returns the IDs of the instances at an address, given as {@code host} or {@code host:port}. */
-    private List<String> idsAt(ServiceRef service, String address) {
+    private List<String> findIdsByAddress(ServiceRef service, String address) {
         try {
             return api.get(service.path(""))
                     .path("instances")
                     .valueStream()
-                    .filter(one -> address.equals(addressOf(one))
-                            || address.equals(one.path("host").asText()))
-                    .map(one -> one.path("id").asText())
+                    .filter(item -> address.equals(addressOf(item))
+                            || address.equals(item.path("host").asText()))
+                    .map(item -> item.path("id").asText())
                     .sorted()
                     .toList();
         } catch (CallException e) {

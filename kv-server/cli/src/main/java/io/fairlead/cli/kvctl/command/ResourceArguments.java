@@ -53,17 +53,17 @@ final class ResourceArguments {
         if (!type.matches("[A-Za-z_-]+")) {
             return true;
         }
-        boolean resemblesType = labels().stream()
+        boolean resemblesType = resourceTypeLabels().stream()
                 .anyMatch(label -> Spelling.resembles(type, label) || (type.length() > 2 && label.contains(type)));
         if (names == null) {
-            if (labels().contains(type.toLowerCase(Locale.ROOT))) {
+            if (resourceTypeLabels().contains(type.toLowerCase(Locale.ROOT))) {
                 terminal.warn("Note: '" + type + "' is taken for an etcd key, because no NAME follows it.");
             }
             return true;
         }
         String end = names.get(0);
         boolean isRange = end.startsWith(type)
-                ? !labels().contains(type.toLowerCase(Locale.ROOT))
+                ? !resourceTypeLabels().contains(type.toLowerCase(Locale.ROOT))
                 : !resemblesType && !end.endsWith("*") && (end.isEmpty() || type.compareTo(end) < 0);
         if (isRange) {
             terminal.warn("Note: '" + type + "' is not a resource type, so it starts a range of etcd keys.");
@@ -71,7 +71,7 @@ final class ResourceArguments {
         return isRange;
     }
 
-    private static List<String> labels() {
+    private static List<String> resourceTypeLabels() {
         return Arrays.stream(ResourceType.values()).map(ResourceType::label).toList();
     }
 
@@ -89,7 +89,7 @@ final class ResourceArguments {
                             + QUOTE);
         }
         String label = type.toLowerCase(Locale.ROOT);
-        List<String> labels = labels();
+        List<String> labels = resourceTypeLabels();
         if (!labels.contains(label)) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,

@@ -26,7 +26,7 @@ final class ResumingWatch implements Runnable {
     private final CommandContext session;
     private final WatchCreateRequest request;
     private final List<String> command;
-    private long next;
+    private long nextRevision;
     private volatile @Nullable ClientStream<WatchResponse> stream;
 
     /**
@@ -38,28 +38,28 @@ final class ResumingWatch implements Runnable {
         this.session = session;
         this.request = request;
         this.command = command;
-        this.next = request.getStartRevision();
+        this.nextRevision = request.getStartRevision();
     }
 
     /** Prints events until the server cancels the watch. */
     @Override
     public void run() {
-        boolean goesOn = true;
-        boolean hasBegun = false;
-        while (goesOn) {
+        boolean isActive = true;
+        boolean wasCreated = false;
+        while (isActive) {
             try (ClientStream<WatchResponse> opened =
                     session.client().openStream("etcdserverpb.Watch/Watch", WatchResponse.parser())) {
                 stream = opened;
                 opened.send(WatchRequest.newBuilder()
-                        .setCreateRequest(request.toBuilder().setStartRevision(next))
+                        .setCreateRequest(request.toBuilder().setStartRevision(nextRevision))
                         .build());
                 WatchResponse response = opened.next();
-                while (response != null && (goesOn = handleResponse(response))) {
-                    hasBegun = true;
+                while (response != null && (isActive = handleResponse(response))) {
+                    wasCreated = true;
                     response = opened.next();
                 }
             } catch (CallException e) {
-                if (!hasBegun || !e.canFailOver(true)) {
+                if (!wasCreated || !e.canFailOver(true)) {
                     throw e;
                 }
                 session.client().failOver();
@@ -71,7 +71,7 @@ final class ResumingWatch implements Runnable {
     private boolean handleResponse(WatchResponse response) {
         if (response.getCreated() && !response.getCanceled()) {
             // Record the start revision of a watch for future events, so that a failover misses none.
-            next = next == 0 ? response.getHeader().getRevision() + 1 : next;
+            nextRevision = nextRevision == 0 ? response.getHeader().getRevision() + 1 : nextRevision;
             return true;
         }
         if (response.getCanceled()) {
@@ -85,7 +85,7 @@ final class ResumingWatch implements Runnable {
         }
         session.print(new EventsResult(response));
         if (!response.getFragment()) {
-            next = Math.max(next, response.getHeader().getRevision() + 1);
+            nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
         }
         if (!command.isEmpty()) {
             response.getEventsList().forEach(event -> runProgram(event, response));
@@ -130,7 +130,7 @@ final class ResumingWatch implements Runnable {
         public void printSimple(Terminal terminal) {
             KeyValuePrinter lines = new KeyValuePrinter(terminal, session.options().hex, false);
             for (Event event : response.getEventsList()) {
-                terminal.out().println(colour(event, terminal));
+                terminal.out().println(colorizeEventType(event, terminal));
                 if (event.hasPrevKv()) {
                     lines.print(event.getPrevKv());
                 }
@@ -138,22 +138,22 @@ final class ResumingWatch implements Runnable {
             }
         }
 
-        private static String colour(Event event, Terminal terminal) {
+        private static String colorizeEventType(Event event, Terminal terminal) {
             boolean isPut = event.getType() == Event.EventType.PUT;
-            return terminal.in(
+            return terminal.colorize(
                     isPut ? Terminal.Color.GOOD : Terminal.Color.BAD,
                     event.getType().name());
         }
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
+            fields.printHeader(response);
             for (Event event : response.getEventsList()) {
-                fields.value("Type", event.getType());
+                fields.printValue("Type", event.getType());
                 if (event.hasPrevKv()) {
-                    fields.keyValue("Prev", event.getPrevKv());
+                    fields.printKeyValue("Prev", event.getPrevKv());
                 }
-                fields.keyValue("", event.getKv());
+                fields.printKeyValue("", event.getKv());
             }
         }
 

@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
 
 /** Looks up when revisions were created, as far as the cluster has recorded it. */
 final class RevisionTimeLookup {
-    private static final int AT_ONCE = 100;
+    private static final int BATCH_SIZE = 100;
     private static final DateTimeFormatter FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
 
     private RevisionTimeLookup() {}
 
     /** Returns the formatted creation time of each revision, or an empty string if the time is unknown. */
-    static List<String> lookUp(HttpApiClient pages, List<Long> revisions) {
+    static List<String> lookUp(HttpApiClient http, List<Long> revisions) {
         List<String> times = new ArrayList<>();
-        for (int from = 0; from < revisions.size(); from += AT_ONCE) {
-            List<Long> some = revisions.subList(from, Math.min(revisions.size(), from + AT_ONCE));
-            String numbers = some.stream().map(String::valueOf).collect(Collectors.joining(","));
-            Optional<JsonNode> found = pages.get("/cluster/v1/times?revisions=" + numbers);
+        for (int from = 0; from < revisions.size(); from += BATCH_SIZE) {
+            List<Long> batch = revisions.subList(from, Math.min(revisions.size(), from + BATCH_SIZE));
+            String numbers = batch.stream().map(String::valueOf).collect(Collectors.joining(","));
+            Optional<JsonNode> found = http.get("/cluster/v1/times?revisions=" + numbers);
             if (found.isEmpty()) {
                 return revisions.stream().map(revision -> "").toList();
             }

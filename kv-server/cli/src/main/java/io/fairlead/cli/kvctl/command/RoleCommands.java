@@ -44,8 +44,8 @@ public final class RoleCommands {
         this.session = session;
     }
 
-    private <A extends Message> A sendAuthRequest(String method, Message request, Parser<A> answer) {
-        return session.client().write("etcdserverpb.Auth/" + method, request, answer);
+    private <A extends Message> A sendAuthRequest(String method, Message request, Parser<A> parser) {
+        return session.client().write("etcdserverpb.Auth/" + method, request, parser);
     }
 
     @Command(description = "Creates a role without permissions.", footer = "  kvctl role add orders")
@@ -90,8 +90,8 @@ public final class RoleCommands {
 
             @Override
             public void printFields(FieldPrinter fields) {
-                fields.header(roles);
-                fields.value(
+                fields.printHeader(roles);
+                fields.printValue(
                         "Roles",
                         roles.getRolesList().stream()
                                 .map(role -> Escapes.quoted(LosslessUtf8.encode(role)))
@@ -132,7 +132,7 @@ public final class RoleCommands {
         }
         ObjectNode request = resource.toJson(type, names, "grant-permission", session.terminal());
         AccessApi api = new AccessApi(session);
-        JsonNode grant = api.change("POST", grantsOf(role), request.put("access", access));
+        JsonNode grant = api.sendChange("POST", grantsPath(role), request.put("access", access));
         api.printLine(
                 grant,
                 "Role " + role + " may " + grant.path("access").asText() + " " + ResourceArguments.describe(grant));
@@ -168,7 +168,7 @@ public final class RoleCommands {
                         + HttpApiClient.encode(field.getValue().asText()))
                 .collect(Collectors.joining("&"));
         AccessApi api = new AccessApi(session);
-        api.change("DELETE", grantsOf(role) + "?" + query, null);
+        api.sendChange("DELETE", grantsPath(role) + "?" + query, null);
         api.printLine(fields, "Grant of " + ResourceArguments.describe(fields) + " is revoked from role " + role);
     }
 
@@ -178,7 +178,7 @@ public final class RoleCommands {
             footer = "  kvctl role grants orders")
     void grants(@Parameters(paramLabel = "ROLE", description = "The name of the role.") String role) {
         AccessApi api = new AccessApi(session);
-        JsonNode all = api.get(grantsOf(role));
+        JsonNode all = api.get(grantsPath(role));
         List<JsonNode> rows = Stream.concat(
                         all.path("grants").valueStream(),
                         all.path("keyPermissions").valueStream().map(RoleCommands::keyRow))
@@ -199,8 +199,8 @@ public final class RoleCommands {
         return permission.<ObjectNode>deepCopy().put("type", "etcd keys").put("name", range);
     }
 
-    private static String grantsOf(String role) {
-        return "/roles/" + AccessApi.segment("ROLE", role) + "/grants";
+    private static String grantsPath(String role) {
+        return "/roles/" + AccessApi.encodePathSegment("ROLE", role) + "/grants";
     }
 
     @Command(

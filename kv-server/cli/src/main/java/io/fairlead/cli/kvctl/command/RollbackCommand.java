@@ -60,7 +60,7 @@ public final class RollbackCommand implements Runnable {
     boolean isConfirmed;
 
     @Option(names = "--dry-run", description = "Show the changes without applying them.")
-    boolean onlyShows;
+    boolean isDryRun;
 
     public RollbackCommand(CommandContext session) {
         this.session = session;
@@ -71,56 +71,57 @@ public final class RollbackCommand implements Runnable {
         ClusterClient client = session.client();
         Terminal terminal = session.terminal();
         RequestRange range = RequestRange.of(prefix, null, true, false);
-        long now = currentRevision(client, range);
-        PointInTime moment = new PointInTime(to);
-        long then = moment.isNow() ? now : moment.resolveRevision(session);
-        List<KeyDifference> differences = withoutExpiredLeases(client, KeyDifference.between(client, range, now, then));
+        long currentRevision = currentRevision(client, range);
+        PointInTime pointInTime = new PointInTime(to);
+        long targetRevision = pointInTime.isNow() ? currentRevision : pointInTime.resolveRevision(session);
+        List<KeyDifference> differences =
+                withoutExpiredLeases(client, KeyDifference.between(client, range, currentRevision, targetRevision));
         if (differences.isEmpty()) {
-            terminal.println("Nothing to roll back: the keys already match revision " + then + ".");
+            terminal.println("Nothing to roll back: the keys already match revision " + targetRevision + ".");
             return;
         }
         differences.forEach(difference -> difference.print(terminal));
-        if (onlyShows) {
+        if (isDryRun) {
             return;
         }
-        ConfirmationPrompt.confirm(terminal, isConfirmed, "Change " + Plurals.keys(differences.size()) + "?");
-        TxnResponse done =
-                client.write("etcdserverpb.KV/Txn", buildTransaction(range, now, differences), TxnResponse.parser());
+        ConfirmationPrompt.confirm(terminal, isConfirmed, "Change " + Plurals.formatKeyCount(differences.size()) + "?");
+        TxnResponse done = client.write(
+                "etcdserverpb.KV/Txn", buildTransaction(range, currentRevision, differences), TxnResponse.parser());
         if (!done.getSucceeded()) {
             throw new CommandException(
                     CommandException.FAILED,
-                    "nothing was changed: another client has modified the keys since revision " + now
+                    "nothing was changed: another client has modified the keys since revision " + currentRevision
                             + "\n  run the command again to review the current changes");
         }
-        terminal.println("Rolled back " + Plurals.keys(differences.size()) + " to revision " + then
+        terminal.println("Rolled back " + Plurals.formatKeyCount(differences.size()) + " to revision " + targetRevision
                 + ". The new revision is " + done.getHeader().getRevision() + ".");
     }
 
     private static long currentRevision(ClusterClient client, RequestRange range) {
-        RangeRequest any = RangeRequest.newBuilder()
+        RangeRequest countRequest = RangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setCountOnly(true)
                 .build();
-        return client.read("etcdserverpb.KV/Range", any, RangeResponse.parser())
+        return client.read("etcdserverpb.KV/Range", countRequest, RangeResponse.parser())
                 .getHeader()
                 .getRevision();
     }
 
     /** Filters out keys whose lease has ended. Restoring them without the lease would keep them forever. */
     private List<KeyDifference> withoutExpiredLeases(ClusterClient client, List<KeyDifference> differences) {
-        Map<Long, Boolean> lives = new HashMap<>();
+        Map<Long, Boolean> leaseIsAlive = new HashMap<>();
         return differences.stream()
                 .filter(difference -> {
-                    KeyValue wanted = difference.after();
-                    boolean comesBack = wanted == null
-                            || wanted.getLease() == 0
-                            || lives.computeIfAbsent(wanted.getLease(), lease -> isLeaseAlive(client, lease));
-                    if (!comesBack) {
+                    KeyValue target = difference.after();
+                    boolean isRestorable = target == null
+                            || target.getLease() == 0
+                            || leaseIsAlive.computeIfAbsent(target.getLease(), lease -> isLeaseAlive(client, lease));
+                    if (!isRestorable) {
                         session.terminal()
                                 .warn("skipped a key whose lease has ended: " + Escapes.singleLine(difference.key()));
                     }
-                    return comesBack;
+                    return isRestorable;
                 })
                 .toList();
     }
@@ -138,14 +139,15 @@ public final class RollbackCommand implements Runnable {
      * Builds the rollback transaction. It succeeds only if no key in the range was written after the preview, and no
      * key to be changed was deleted.
      */
-    private static TxnRequest buildTransaction(RequestRange range, long now, List<KeyDifference> differences) {
+    private static TxnRequest buildTransaction(
+            RequestRange range, long currentRevision, List<KeyDifference> differences) {
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
                         .setKey(range.key())
                         .setRangeEnd(range.end())
                         .setTarget(CompareTarget.MOD)
                         .setResult(CompareResult.LESS)
-                        .setModRevision(now + 1));
+                        .setModRevision(currentRevision + 1));
         for (KeyDifference difference : differences) {
             KeyValue before = difference.before();
             txn.addCompare(Compare.newBuilder()
@@ -159,16 +161,16 @@ public final class RollbackCommand implements Runnable {
     }
 
     private static RequestOp restoreOperation(ByteString key, KeyDifference difference) {
-        KeyValue wanted = difference.after();
-        return wanted == null
+        KeyValue target = difference.after();
+        return target == null
                 ? RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
                         .build()
                 : RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder()
                                 .setKey(key)
-                                .setValue(wanted.getValue())
-                                .setLease(wanted.getLease()))
+                                .setValue(target.getValue())
+                                .setLease(target.getLease()))
                         .build();
     }
 }

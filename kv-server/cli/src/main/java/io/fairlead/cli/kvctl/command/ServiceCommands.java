@@ -1,6 +1,6 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
 
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.common.Json;
@@ -36,14 +36,14 @@ public final class ServiceCommands {
                             arity = "0..1",
                             description = "A part of the service's name, or of an instance's ID or address.")
                     @Nullable String text,
-            @Mixin Place place,
+            @Mixin LocationOptions location,
             @Option(
                             names = {"-A", "--all-namespaces"},
                             description = "List the services of every namespace.")
-                    boolean isEverywhere,
+                    boolean allNamespaces,
             @Option(names = "--unhealthy", description = "Only services that have no instances, or unavailable ones.")
                     boolean onlyUnhealthy) {
-        api().list(text, place, isEverywhere, onlyUnhealthy);
+        api().list(text, location, allNamespaces, onlyUnhealthy);
     }
 
     @Command(description = "Lists the instances of a service.", footer = "  kvctl service get orders -n prod")
@@ -61,7 +61,7 @@ public final class ServiceCommands {
     @Command(
             description = "Registers an instance. Without --ttl, it stays until it is deregistered.",
             footer = "  kvctl service register redis 10.0.0.5:6379 --zone east --metadata version=7.2")
-    void register(@Mixin NewInstance instance) {
+    void register(@Mixin RegisterArguments instance) {
         instance.register(api());
     }
 
@@ -72,24 +72,25 @@ public final class ServiceCommands {
             @Mixin ServiceRef.Instances instances,
             @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, which the events show.")
                     @Nullable String reason) {
-        api().change(
+        api().changeInstances(
                         instances,
                         instances.ids,
-                        new RegistryApi.Change("Deregistered", "DELETE", "", parameter("why", reason), null));
+                        new RegistryApi.Change("Deregistered", "DELETE", "", queryParameter("why", reason), null));
     }
 
     @Command(
             description = "Stops new requests to instances. They stay registered.",
             footer = "  kvctl service drain orders orders-1 orders-2 -n prod")
     void drain(@Mixin ServiceRef.Instances instances) {
-        api().change(instances, instances.ids, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
+        api().changeInstances(instances, instances.ids, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
     }
 
     @Command(
             description = "Lets drained instances receive requests again.",
             footer = "  kvctl service undrain orders orders-1 -n prod")
     void undrain(@Mixin ServiceRef.Instances instances) {
-        api().change(instances, instances.ids, new RegistryApi.Change("Undrained", "DELETE", "/drain", "", null));
+        api().changeInstances(
+                        instances, instances.ids, new RegistryApi.Change("Undrained", "DELETE", "/drain", "", null));
     }
 
     @Command(
@@ -106,7 +107,7 @@ public final class ServiceCommands {
         if (resets == (weight != null)) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --to WEIGHT or --reset");
         }
-        api().change(
+        api().changeInstances(
                         instances,
                         instances.ids,
                         resets

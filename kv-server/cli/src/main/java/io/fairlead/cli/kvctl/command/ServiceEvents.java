@@ -1,7 +1,7 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
-import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
@@ -20,26 +20,27 @@ final class ServiceEvents {
     @Nullable String service;
 
     @Mixin
-    Place place = new Place();
+    LocationOptions location = new LocationOptions();
 
     @Option(
             names = {"-A", "--all-namespaces"},
             description = "The services of every namespace.")
-    boolean isEverywhere;
+    boolean allNamespaces;
 
     private String path() {
-        return "/events" + place.query() + parameter("service", service) + (isEverywhere ? "&allNamespaces" : "");
+        return "/events" + location.query() + queryParameter("service", service)
+                + (allNamespaces ? "&allNamespaces" : "");
     }
 
     void list(CommandContext context, String since, int limit) {
         AccessApi api = new AccessApi(context, RegistryApi.ROOT);
-        JsonNode found = api.get(path() + parameter("from", since) + "&limit=" + limit);
+        JsonNode found = api.get(path() + queryParameter("from", since) + "&limit=" + limit);
         api.printRows(
                 found,
                 found.path("events")
                         .valueStream()
                         .filter(ServiceEvents::isShown)
-                        .map(ServiceEvents::row)
+                        .map(ServiceEvents::eventRow)
                         .toList(),
                 COLUMNS);
         if (found.path("events").size() == limit) {
@@ -54,9 +55,9 @@ final class ServiceEvents {
         AccessApi api = new AccessApi(context, RegistryApi.ROOT);
         HttpApiClient http = new HttpApiClient(context.options().clientConfig(context.terminal()));
         long now = http.send("GET", "/cluster/v1/times", null).path("revision").asLong();
-        http.follow(RegistryApi.ROOT + path(), now, event -> {
+        http.streamEvents(RegistryApi.ROOT + path(), now, event -> {
             if (isShown(event)) {
-                api.printRows(event, List.of(row(event)), COLUMNS);
+                api.printRows(event, List.of(eventRow(event)), COLUMNS);
             }
         });
     }
@@ -67,7 +68,7 @@ final class ServiceEvents {
                 || !event.path("why").asText().startsWith("left: ");
     }
 
-    private static JsonNode row(JsonNode event) {
+    private static JsonNode eventRow(JsonNode event) {
         JsonNode instance = event.path("instance");
         return ConfigCommands.printableRow(instance, "namespace", "service")
                 .put(
@@ -75,8 +76,8 @@ final class ServiceEvents {
                         Instant.ofEpochSecond(event.path("atMillis").asLong() / 1000)
                                 .toString())
                 .put("event", event.path("kind").asText())
-                .put("instance", printable(instance.path("id").asText()))
-                .put("reason", printable(event.path("why").asText()))
-                .put("by", printable(instance.at("/change/by").asText()));
+                .put("instance", replaceControlCharacters(instance.path("id").asText()))
+                .put("reason", replaceControlCharacters(event.path("why").asText()))
+                .put("by", replaceControlCharacters(instance.at("/change/by").asText()));
     }
 }

@@ -11,7 +11,7 @@ class ServiceRef {
     String name = "";
 
     @Mixin
-    Place place = new Place();
+    LocationOptions location = new LocationOptions();
 
     /** The arguments that name some instances of one service. */
     static final class Instances extends ServiceRef {
@@ -24,15 +24,15 @@ class ServiceRef {
     }
 
     final String path(String suffix) {
-        return "/services/" + AccessApi.segment("SERVICE", name) + suffix + place.query();
+        return "/services/" + AccessApi.encodePathSegment("SERVICE", name) + suffix + location.query();
     }
 
     final String instancePath(String id, String suffix) {
-        return path("/instances/" + AccessApi.segment("ID", id) + suffix);
+        return path("/instances/" + AccessApi.encodePathSegment("ID", id) + suffix);
     }
 
     @Override
     public final String toString() {
-        return place.describe(name);
+        return location.describe(name);
     }
 }

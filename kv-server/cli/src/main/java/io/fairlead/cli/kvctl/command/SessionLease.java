@@ -58,12 +58,12 @@ final class SessionLease implements AutoCloseable {
                 if (revoked.await(LeaseRenewer.intervalMillis(ttlSeconds), TimeUnit.MILLISECONDS)) {
                     return;
                 }
-                long began = System.nanoTime();
+                long startedAt = System.nanoTime();
                 long ttl = renewal.renew().getTTL();
                 if (ttl <= 0) {
                     break;
                 }
-                lostNanos = began + ttl * 1_000_000_000;
+                lostNanos = startedAt + ttl * 1_000_000_000;
             } catch (CallException e) {
                 // Keep trying, because another member may respond before the lease expires.
             } catch (InterruptedException e) {

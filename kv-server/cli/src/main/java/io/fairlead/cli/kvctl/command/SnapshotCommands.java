@@ -77,7 +77,7 @@ public final class SnapshotCommands {
                         client.openStream("etcdserverpb.Maintenance/Snapshot", SnapshotResponse.parser());
                 OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
             parts.send(SnapshotRequest.getDefaultInstance());
-            parts.end();
+            parts.halfClose();
             SnapshotResponse part = parts.next();
             long total =
                     part == null ? 0 : part.getRemainingBytes() + part.getBlob().size();
@@ -104,7 +104,7 @@ public final class SnapshotCommands {
     }
 
     /** The output of {@code kvctl snapshot status}, in etcdutl's format. */
-    private record StatusResult(BackupFigures figures) implements CommandResult {
+    private record StatusResult(BackupFigures statistics) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {
             toTable().printSimple(terminal);
@@ -113,31 +113,31 @@ public final class SnapshotCommands {
         @Override
         public Table toTable() {
             return new Table("hash", "revision", "total keys", "total size", "version")
-                    .row(
-                            Long.toHexString(figures.hash()),
-                            String.valueOf(figures.revision()),
-                            String.valueOf(figures.keys()),
-                            ByteSizes.format(figures.bytes()),
-                            figures.version());
+                    .addRow(
+                            Long.toHexString(statistics.hash()),
+                            String.valueOf(statistics.revision()),
+                            String.valueOf(statistics.keys()),
+                            ByteSizes.format(statistics.bytes()),
+                            statistics.version());
         }
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.value("Hash", figures.hash());
-            fields.value("Revision", figures.revision());
-            fields.value("Keys", figures.keys());
-            fields.value("Size", figures.bytes());
-            fields.value("Version", figures.version());
+            fields.printValue("Hash", statistics.hash());
+            fields.printValue("Revision", statistics.revision());
+            fields.printValue("Keys", statistics.keys());
+            fields.printValue("Size", statistics.bytes());
+            fields.printValue("Version", statistics.version());
         }
 
         @Override
         public Object toJson() {
             return GoJson.object(
-                    "hash", figures.hash(),
-                    "revision", figures.revision(),
-                    "totalKey", figures.keys(),
-                    "totalSize", figures.bytes(),
-                    "version", figures.version());
+                    "hash", statistics.hash(),
+                    "revision", statistics.revision(),
+                    "totalKey", statistics.keys(),
+                    "totalSize", statistics.bytes(),
+                    "version", statistics.version());
         }
     }
 
@@ -206,21 +206,28 @@ public final class SnapshotCommands {
                             hidden = true,
                             description = "Accepted for compatibility with etcdutl and ignored: the log is in the"
                                     + " data directory.")
-                    @Nullable String needless,
-            @Mixin RestoreOptions terms) {
+                    @Nullable String ignored,
+            @Mixin RestoreOptions restoreOptions) {
         String cluster = initialCluster == null ? name + "=" + peerUrl : initialCluster;
         Path target = data == null ? Path.of(name + ".fairlead") : data;
         try {
-            List<Path> made = List.of(target);
+            List<Path> dataDirectories = List.of(target);
             try (ProgressBar progress = new ProgressBar(session.terminal(), "key changes restored", 0)) {
                 if (all == null) {
                     RestoredCluster.restoreMember(
-                            file, terms.toTerms(file), name, cluster, token, target, progress::update);
+                            file,
+                            restoreOptions.toRestoreParameters(file),
+                            name,
+                            cluster,
+                            token,
+                            target,
+                            progress::update);
                 } else {
-                    made = RestoredCluster.restore(file, terms.toTerms(file), cluster, token, all, progress::update);
+                    dataDirectories = RestoredCluster.restore(
+                            file, restoreOptions.toRestoreParameters(file), cluster, token, all, progress::update);
                 }
             }
-            made.forEach(directory -> session.terminal().println("created " + directory));
+            dataDirectories.forEach(directory -> session.terminal().println("created " + directory));
             session.terminal()
                     .println(
                             "Start each member with its directory as --data-dir and with --initial-cluster " + cluster);

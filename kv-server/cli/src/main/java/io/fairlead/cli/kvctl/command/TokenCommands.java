@@ -69,7 +69,7 @@ public final class TokenCommands {
         }
         AccessApi api = new AccessApi(context);
         // The value is chosen here, so that a retry after a lost response creates the same token.
-        String value = file == null ? ApiTokens.generate() : read(file);
+        String value = file == null ? ApiTokens.generate() : readTokenFile(file);
         ObjectNode request = Json.MAPPER
                 .createObjectNode()
                 .put("name", name)
@@ -78,10 +78,10 @@ public final class TokenCommands {
                 .put("ttl", ttl)
                 .put("token", value);
         if (file != null) {
-            api.printLine(api.change("POST", "/tokens", request), "Token " + name + " imported");
+            api.printLine(api.sendChange("POST", "/tokens", request), "Token " + name + " imported");
             return;
         }
-        JsonNode created = api.change(
+        JsonNode created = api.sendChange(
                 "POST",
                 "/tokens",
                 request,
@@ -91,7 +91,7 @@ public final class TokenCommands {
         api.printLine(result.put("token", value), value);
     }
 
-    private String read(String file) {
+    private String readTokenFile(String file) {
         try (InputStream in = file.equals("-") ? context.terminal().in() : Files.newInputStream(Path.of(file))) {
             String text = new String(in.readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
             String value = text.replace("\uFEFF", "").strip(); // Editors on Windows add a byte order mark.
@@ -115,7 +115,7 @@ public final class TokenCommands {
         JsonNode all = api.get("/tokens");
         api.printRows(
                 all,
-                all.path("tokens").valueStream().map(TokenCommands::row).toList(),
+                all.path("tokens").valueStream().map(TokenCommands::tokenRow).toList(),
                 "name",
                 "role",
                 "user",
@@ -123,7 +123,7 @@ public final class TokenCommands {
                 "expires");
     }
 
-    private static JsonNode row(JsonNode token) {
+    private static JsonNode tokenRow(JsonNode token) {
         String expires = token.path("expires").asText("never");
         return token.<ObjectNode>deepCopy()
                 .put("expires", token.path("expired").asBoolean() ? expires + " (expired)" : expires);
@@ -134,7 +134,7 @@ public final class TokenCommands {
             footer = "  kvctl token revoke orders-prod")
     void revoke(@Parameters(paramLabel = "NAME", description = "The name of the token.") String name) {
         AccessApi api = new AccessApi(context);
-        api.change("DELETE", "/tokens/" + AccessApi.segment("NAME", name), null);
+        api.sendChange("DELETE", "/tokens/" + AccessApi.encodePathSegment("NAME", name), null);
         api.printLine(Json.MAPPER.createObjectNode().put("name", name), "Token " + name + " revoked");
     }
 }

@@ -30,10 +30,10 @@ import picocli.CommandLine.Option;
                 + " refreshes until you press q. Otherwise it prints once.",
         footer = {"  kvctl top", "  kvctl top --interval 10s", "  kvctl top | cat"})
 public final class TopCommand implements Runnable {
-    private static final String TO_THE_TOP = "\u001b[H";
+    private static final String CURSOR_HOME = "\u001b[H";
     private static final String CLEAR_LINE = "\u001b[K";
     private static final String CLEAR_REST = "\u001b[J";
-    private static final int MOST_CALLS = 10;
+    private static final int MAX_SLOW_CALLS = 10;
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
 
@@ -58,17 +58,18 @@ public final class TopCommand implements Runnable {
             draw(terminal);
             return;
         }
-        terminal.out().print(TO_THE_TOP + CLEAR_REST);
+        terminal.out().print(CURSOR_HOME + CLEAR_REST);
         try (Keyboard keyboard = new Keyboard(terminal)) {
             do {
-                terminal.out().print(TO_THE_TOP + page(terminal).replace("\n", CLEAR_LINE + "\n") + CLEAR_REST);
+                terminal.out()
+                        .print(CURSOR_HOME + renderScreen(terminal).replace("\n", CLEAR_LINE + "\n") + CLEAR_REST);
                 terminal.out().flush();
             } while (!keyboard.awaitKey('q', interval));
         }
     }
 
     /** Renders the whole screen into a string, because drawing it incrementally would flicker. */
-    private String page(Terminal terminal) {
+    private String renderScreen(Terminal terminal) {
         ByteArrayOutputStream page = new ByteArrayOutputStream();
         try (PrintStream out = new PrintStream(page, false, StandardCharsets.UTF_8)) {
             draw(new Terminal(terminal.in(), out, terminal.err(), true, false, terminal.hasColors()));
@@ -77,9 +78,10 @@ public final class TopCommand implements Runnable {
     }
 
     private void draw(Terminal terminal) {
-        HttpApiClient pages = new HttpApiClient(session.client().config());
-        JsonNode states = page(pages, "/cluster/v1/members").path("members");
-        JsonNode hours = page(pages, "/cluster/v1/hour?after=" + (Instant.now().getEpochSecond() - 60))
+        HttpApiClient http = new HttpApiClient(session.client().config());
+        JsonNode states = getOrMissing(http, "/cluster/v1/members").path("members");
+        JsonNode hours = getOrMissing(
+                        http, "/cluster/v1/hour?after=" + (Instant.now().getEpochSecond() - 60))
                 .path("members");
         Table table = new Table(
                 "member",
@@ -96,7 +98,7 @@ public final class TopCommand implements Runnable {
             JsonNode state = findMember(states, member.name());
             JsonNode hour = findMember(hours, member.name());
             String longest = lastValue(hour.path("longestSyncMillis"), " ms");
-            table.row(
+            table.addRow(
                     member.name(),
                     role(member),
                     member.isReachable() ? String.format(Locale.ROOT, "%.1f ms", member.millis()) : "",
@@ -111,7 +113,7 @@ public final class TopCommand implements Runnable {
                     state.path("version").asText(member.status().getVersion()));
         }
         table.printAligned(terminal);
-        printSlowCalls(terminal, page(pages, "/cluster/v1/slow-calls").path("calls"));
+        printSlowCalls(terminal, getOrMissing(http, "/cluster/v1/slow-calls").path("calls"));
     }
 
     private static String role(MemberStatus member) {
@@ -121,9 +123,9 @@ public final class TopCommand implements Runnable {
         return member.isLeader() ? "leader" : member.isLearner() ? "learner" : "follower";
     }
 
-    private static JsonNode page(HttpApiClient pages, String path) {
+    private static JsonNode getOrMissing(HttpApiClient http, String path) {
         try {
-            return pages.get(path).orElse(MissingNode.getInstance());
+            return http.get(path).orElse(MissingNode.getInstance());
         } catch (CallException e) {
             return MissingNode.getInstance(); // The user may lack permission for this endpoint.
         }
@@ -142,16 +144,16 @@ public final class TopCommand implements Runnable {
 
     private static void printSlowCalls(Terminal terminal, JsonNode calls) {
         List<JsonNode> last = StreamSupport.stream(calls.spliterator(), false)
-                .sorted((one, other) -> Long.compare(
-                        other.path("atMillis").asLong(), one.path("atMillis").asLong()))
-                .limit(MOST_CALLS)
+                .sorted((first, other) -> Long.compare(
+                        other.path("atMillis").asLong(), first.path("atMillis").asLong()))
+                .limit(MAX_SLOW_CALLS)
                 .toList();
         if (last.isEmpty()) {
             return;
         }
         terminal.out().println();
         Table table = new Table("slow request at", "member", "duration", "request", "user", "cause");
-        last.forEach(call -> table.row(
+        last.forEach(call -> table.addRow(
                 CLOCK.format(Instant.ofEpochMilli(call.path("atMillis").asLong())),
                 call.path("member").asText(),
                 call.path("tookMillis").asText() + " ms",

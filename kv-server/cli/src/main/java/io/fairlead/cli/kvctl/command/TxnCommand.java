@@ -188,17 +188,17 @@ public final class TxnCommand implements Runnable {
         @Override
         public void printSimple(Terminal terminal) {
             terminal.println(response.getSucceeded() ? "SUCCESS" : "FAILURE");
-            for (CommandResult answer : operationResults()) {
+            for (CommandResult result : operationResults()) {
                 terminal.println("");
-                answer.printSimple(terminal);
+                result.printSimple(terminal);
             }
         }
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.header(response);
-            fields.value("Succeeded", response.getSucceeded());
-            operationResults().forEach(answer -> answer.printFields(fields));
+            fields.printHeader(response);
+            fields.printValue("Succeeded", response.getSucceeded());
+            operationResults().forEach(result -> result.printFields(fields));
         }
 
         @Override

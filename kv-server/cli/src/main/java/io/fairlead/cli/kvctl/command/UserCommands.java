@@ -35,8 +35,8 @@ public final class UserCommands {
         this.session = session;
     }
 
-    private <A extends Message> A sendAuthRequest(String method, Message request, Parser<A> answer) {
-        return session.client().write("etcdserverpb.Auth/" + method, request, answer);
+    private <A extends Message> A sendAuthRequest(String method, Message request, Parser<A> parser) {
+        return session.client().write("etcdserverpb.Auth/" + method, request, parser);
     }
 
     @Command(
@@ -62,22 +62,23 @@ public final class UserCommands {
                             paramLabel = "PASSWORD",
                             defaultValue = "",
                             description = "Password of the new user. It is visible in the process list.")
-                    String given,
+                    String passwordOption,
             @Option(
                             names = "--no-password",
                             description =
                                     "Create a user without a password, who authenticates with a client certificate that has the"
                                             + " user name as its common name (CN).")
                     boolean noPassword) {
-        int colon = noPassword || !given.isEmpty() ? -1 : user.indexOf(':');
+        int colon = noPassword || !passwordOption.isEmpty() ? -1 : user.indexOf(':');
         String name = colon < 0 ? user : user.substring(0, colon);
         if (name.isEmpty()) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "empty user name is not allowed");
         }
         String password = "";
         if (!noPassword) {
-            password =
-                    !given.isEmpty() ? given : colon >= 0 ? user.substring(colon + 1) : readPassword(name, interactive);
+            password = !passwordOption.isEmpty()
+                    ? passwordOption
+                    : colon >= 0 ? user.substring(colon + 1) : readPassword(name, interactive);
         }
         AuthUserAddRequest request = AuthUserAddRequest.newBuilder()
                 .setName(name)

@@ -132,11 +132,11 @@ public final class WatchCommand implements Runnable {
     private @Nullable ResumingWatch parseWatch(List<String> words) {
         int separator = words.indexOf("--");
         List<String> own = separator < 0 ? words : words.subList(0, separator);
-        List<String> behind = separator < 0 ? List.of() : words.subList(separator + 1, words.size());
-        WatchCommand watch = new WatchCommand(session, behind);
+        List<String> programArguments = separator < 0 ? List.of() : words.subList(separator + 1, words.size());
+        WatchCommand watch = new WatchCommand(session, programArguments);
         try {
             new CommandLine(watch).setExpandAtFiles(false).parseArgs(own.toArray(String[]::new));
-            return new ResumingWatch(session, watch.buildRequest(), behind);
+            return new ResumingWatch(session, watch.buildRequest(), programArguments);
         } catch (ParameterException | CommandException e) {
             session.terminal().warn("Invalid command watch " + String.join(" ", words) + " (" + e.getMessage() + ")");
             return null;

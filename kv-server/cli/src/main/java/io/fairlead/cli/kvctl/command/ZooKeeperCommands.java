@@ -47,7 +47,7 @@ public final class ZooKeeperCommands {
         String policy = "abort";
 
         @Option(names = "--dry-run", description = "Show the changes without applying them.")
-        boolean onlyShows;
+        boolean isDryRun;
 
         @Option(
                 names = "--yes",
@@ -106,7 +106,7 @@ public final class ZooKeeperCommands {
         JsonNode capacity;
         try {
             DataFiles files = DataFiles.find(source, options.logDirectory);
-            capacity = TreeImport.capacity(http);
+            capacity = TreeImport.fetchCapacity(http);
             transfer = new TreeImport(
                     new SourceLoader(files, context.terminal()).load(!options.skipsLog),
                     policy,
@@ -116,17 +116,17 @@ public final class ZooKeeperCommands {
             throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
         }
         ObjectNode report = transfer.preview(capacity, options.excluded);
-        boolean isForPeople = context.options().form.equals("simple");
-        if (isForPeople) {
+        boolean isSimpleFormat = context.options().outputFormat.equals("simple");
+        if (isSimpleFormat) {
             printPreview(report, options.policy);
         }
         try {
             String outcome = apply(transfer, report, options);
-            if (isForPeople) {
+            if (isSimpleFormat) {
                 context.terminal().println(outcome);
             }
         } finally {
-            if (!isForPeople) {
+            if (!isSimpleFormat) {
                 printer.printRows(report, List.of(report), "applied", "new", "unchanged", "excluded", "nextRevision");
             }
         }
@@ -143,67 +143,71 @@ public final class ZooKeeperCommands {
         if (conflicts > 0 && options.onConflict() == OnConflict.FAIL) {
             throw new CommandException(
                     CommandException.FAILED,
-                    "nothing was changed: the cluster has " + znodes(conflicts) + " in another state\n"
+                    "nothing was changed: the cluster has " + formatZnodeCount(conflicts) + " in another state\n"
                             + "  choose --policy skip or --policy overwrite");
         }
-        if (options.onlyShows) {
+        if (options.isDryRun) {
             return "Nothing was changed (dry run).";
         }
         long written = report.path("new").asLong() + (options.onConflict() == OnConflict.REPLACE ? conflicts : 0);
-        ConfirmationPrompt.confirm(context.terminal(), options.isConfirmed, "Import " + znodes(written) + "?");
+        ConfirmationPrompt.confirm(
+                context.terminal(), options.isConfirmed, "Import " + formatZnodeCount(written) + "?");
         transfer.apply();
         report.put("applied", true);
-        return "Imported " + znodes(written) + ".";
+        return "Imported " + formatZnodeCount(written) + ".";
     }
 
     private void printPreview(JsonNode report, String policy) {
         JsonNode source = report.path("source");
         long transactions = source.path("transactions").asLong();
-        line("snapshot", source.path("snapshot").asText());
-        line(
+        printLine("snapshot", source.path("snapshot").asText());
+        printLine(
                 "log",
                 transactions + (transactions == 1 ? " transaction" : " transactions") + ", up to zxid "
                         + source.path("lastZxid").asText()
                         + (source.has("lastTime")
                                 ? " of " + source.path("lastTime").asText()
                                 : ""));
-        line("digest", source.path("digest").asText());
+        printLine("digest", source.path("digest").asText());
         for (String count : List.of("new", "unchanged", "excluded")) {
-            line(count, znodes(report.path(count).asLong()));
+            printLine(count, formatZnodeCount(report.path(count).asLong()));
         }
-        list("ephemeral", report.path("ephemeral"), "left out");
-        list("reserved", report.path("reserved"), "left out; quotas are not supported");
-        list("conflict", report.path("conflicts"), "policy: " + policy);
-        list("problem", report.path("problems"), "cannot be imported");
+        printPaths("ephemeral", report.path("ephemeral"), "left out");
+        printPaths("reserved", report.path("reserved"), "left out; quotas are not supported");
+        printPaths("conflict", report.path("conflicts"), "policy: " + policy);
+        printPaths("problem", report.path("problems"), "cannot be imported");
         long revision = report.path("revision").asLong();
         long next = report.path("nextRevision").asLong();
         if (next > revision + 1) {
-            line("revision", "advances from " + revision + " to " + next + " (zxid 0x" + Long.toHexString(next) + ")");
+            printLine(
+                    "revision",
+                    "advances from " + revision + " to " + next + " (zxid 0x" + Long.toHexString(next) + ")");
         }
     }
 
-    private void list(String label, JsonNode items, String remark) {
+    private void printPaths(String label, JsonNode items, String remark) {
         if (items.isEmpty()) {
             return;
         }
-        line(label, znodes(items.size()) + " (" + remark + ")");
+        printLine(label, formatZnodeCount(items.size()) + " (" + remark + ")");
         items.valueStream()
                 .limit(LISTED_PATHS)
                 .map(item -> item.isTextual()
                         ? item.asText()
                         : item.path("path").asText() + " ("
                                 + item.path("reason").asText() + ")")
-                .forEach(text -> line("", text));
+                .forEach(text -> printLine("", text));
         if (items.size() > LISTED_PATHS) {
-            line("", "and " + (items.size() - LISTED_PATHS) + " more; -w json lists all");
+            printLine("", "and " + (items.size() - LISTED_PATHS) + " more; -w json lists all");
         }
     }
 
-    private void line(String label, String text) {
-        context.terminal().println(String.format(Locale.ROOT, "%-11s %s", label, ConfigApi.printable(text)));
+    private void printLine(String label, String text) {
+        context.terminal()
+                .println(String.format(Locale.ROOT, "%-11s %s", label, ConfigApi.replaceControlCharacters(text)));
     }
 
-    private static String znodes(long count) {
+    private static String formatZnodeCount(long count) {
         return count + (count == 1 ? " znode" : " znodes");
     }
 }

@@ -10,17 +10,17 @@ import java.nio.file.Path;
 public final class FileErrors {
     private FileErrors() {}
 
-    public static String describe(IOException trouble) {
-        if (trouble instanceof NoSuchFileException missing && missing.getFile() != null) {
+    public static String describe(IOException failure) {
+        if (failure instanceof NoSuchFileException missing && missing.getFile() != null) {
             Path file = Path.of(missing.getFile());
-            Path above = file.getParent();
-            return above == null || Files.exists(above)
+            Path parent = file.getParent();
+            return parent == null || Files.exists(parent)
                     ? "no such file or directory: " + file
-                    : "no such directory: " + above;
+                    : "no such directory: " + parent;
         }
-        if (trouble instanceof AccessDeniedException) {
-            return trouble.getMessage() + ": permission denied";
+        if (failure instanceof AccessDeniedException) {
+            return failure.getMessage() + ": permission denied";
         }
-        return String.valueOf(trouble.getMessage());
+        return String.valueOf(failure.getMessage());
     }
 }

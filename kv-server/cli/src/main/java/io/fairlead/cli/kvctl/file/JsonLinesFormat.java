@@ -27,8 +27,8 @@ final class JsonLinesFormat implements KeyFileFormat {
             @Override
             public void put(ByteString key, ByteString value) throws IOException {
                 ObjectNode line = Json.MAPPER.createObjectNode();
-                add(line, "key", key);
-                add(line, "value", value);
+                putField(line, "key", key);
+                putField(line, "value", value);
                 out.write(Json.MAPPER.writeValueAsString(line));
                 out.write('\n');
             }
@@ -40,7 +40,7 @@ final class JsonLinesFormat implements KeyFileFormat {
         };
     }
 
-    private static void add(ObjectNode line, String name, ByteString bytes) {
+    private static void putField(ObjectNode line, String name, ByteString bytes) {
         if (bytes.isValidUtf8()) {
             line.put(name, bytes.toStringUtf8());
         } else {
@@ -59,7 +59,7 @@ final class JsonLinesFormat implements KeyFileFormat {
                 }
                 try {
                     JsonNode record = LINE.readTree(line);
-                    records.put(bytes(record, "key"), bytes(record, "value"));
+                    records.put(readField(record, "key"), readField(record, "value"));
                 } catch (JsonProcessingException | IllegalArgumentException e) {
                     throw new IOException(
                             source.path() + ", line " + number
@@ -70,7 +70,7 @@ final class JsonLinesFormat implements KeyFileFormat {
         }
     }
 
-    private static ByteString bytes(JsonNode record, String name) throws IOException {
+    private static ByteString readField(JsonNode record, String name) throws IOException {
         if (record.path(name).isTextual()) {
             return ByteString.copyFromUtf8(record.path(name).asText());
         }

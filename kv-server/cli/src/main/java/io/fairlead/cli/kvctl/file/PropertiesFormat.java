@@ -41,8 +41,8 @@ final class PropertiesFormat implements KeyFileFormat {
             if (c < ' ' || c == '\uFEFF') {
                 escaped.append(c == '\n' ? "\\n" : c == '\t' ? "\\t" : String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
-                boolean hasMeaning = c == '\\' || (isKey && "=:#! ".indexOf(c) >= 0) || (i == 0 && c == ' ');
-                escaped.append(hasMeaning ? "\\" : "").append(c);
+                boolean needsEscape = c == '\\' || (isKey && "=:#! ".indexOf(c) >= 0) || (i == 0 && c == ' ');
+                escaped.append(needsEscape ? "\\" : "").append(c);
             }
         }
         return escaped.toString();
@@ -54,9 +54,9 @@ final class PropertiesFormat implements KeyFileFormat {
         try {
             // Validate with the server's parser first, because the JDK's errors do not include the position.
             properties.load(new StringReader(
-                    DocumentDraft.of(ContentType.PROPERTIES, source.text()).content()));
+                    DocumentDraft.of(ContentType.PROPERTIES, source.readText()).content()));
         } catch (ConfigException e) {
-            throw source.error(e);
+            throw source.toIoException(e);
         }
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
             records.put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(properties.getProperty(key)));

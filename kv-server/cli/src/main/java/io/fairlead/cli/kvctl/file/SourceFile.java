@@ -42,12 +42,12 @@ public record SourceFile(Path path, String charset, boolean validates, Consumer<
             }
             return new BufferedReader(new StringReader(decoded.text()));
         } catch (ConfigException e) {
-            throw error(e);
+            throw toIoException(e);
         }
     }
 
     /** Returns the whole text. */
-    public String text() throws IOException {
+    public String readText() throws IOException {
         try (Reader in = open()) {
             StringWriter text = new StringWriter();
             in.transferTo(text);
@@ -55,7 +55,7 @@ public record SourceFile(Path path, String charset, boolean validates, Consumer<
         }
     }
 
-    IOException error(RuntimeException cause) {
+    IOException toIoException(RuntimeException cause) {
         return new IOException(path + ": " + cause.getMessage(), cause);
     }
 

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
  */
 public final class TempPath implements AutoCloseable {
     private final Path path;
-    private final Thread atEnd = new Thread(this::delete, "draft");
+    private final Thread shutdownHook = new Thread(this::delete, "draft");
 
     /** Deletes anything that an earlier run left at the path, and registers the cleanup for shutdown. */
     public TempPath(Path path) {
         this.path = path;
         delete();
-        Runtime.getRuntime().addShutdownHook(atEnd);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     public Path path() {
@@ -33,8 +33,8 @@ public final class TempPath implements AutoCloseable {
     /** Atomically renames the path to the target, and syncs both the contents and the rename to disk. */
     public void moveTo(Path target) throws IOException {
         try (Stream<Path> all = Files.walk(path)) {
-            for (Path one : all.toList()) {
-                sync(one);
+            for (Path item : all.toList()) {
+                sync(item);
             }
         }
         Files.move(path, target, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
@@ -59,8 +59,8 @@ public final class TempPath implements AutoCloseable {
         }
         try (Stream<Path> all = Files.walk(path)) {
             List<Path> last = all.sorted(Comparator.reverseOrder()).toList();
-            for (Path one : last) {
-                Files.deleteIfExists(one);
+            for (Path item : last) {
+                Files.deleteIfExists(item);
             }
         } catch (IOException | UncheckedIOException e) {
             // The next run deletes the leftovers when it starts.
@@ -71,7 +71,7 @@ public final class TempPath implements AutoCloseable {
     public void close() {
         delete();
         try {
-            Runtime.getRuntime().removeShutdownHook(atEnd);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
             // The JVM is already shutting down, and the hook repeats the deletion.
         }

@@ -34,10 +34,10 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * nested mappings, whose keys are joined with slashes, and aliases and merge keys.
  */
 final class YamlFormat implements KeyFileFormat {
-    private final Yaml lines = writer(DumperOptions.ScalarStyle.PLAIN);
-    private final Yaml blocks = writer(DumperOptions.ScalarStyle.LITERAL);
+    private final Yaml lines = newYamlWriter(DumperOptions.ScalarStyle.PLAIN);
+    private final Yaml blocks = newYamlWriter(DumperOptions.ScalarStyle.LITERAL);
 
-    private static Yaml writer(DumperOptions.ScalarStyle style) {
+    private static Yaml newYamlWriter(DumperOptions.ScalarStyle style) {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setDefaultScalarStyle(style);
@@ -72,12 +72,12 @@ final class YamlFormat implements KeyFileFormat {
         // Parse the whole file first, so that a syntax error is reported before any key is written.
         Map<ByteString, ByteString> all = new LinkedHashMap<>();
         try {
-            Node root = compose(source);
+            Node root = parseSingleDocument(source);
             if (root != null) {
                 flatten(source.path(), ByteString.EMPTY, root, all);
             }
         } catch (ConfigException | LimitExceededException | YAMLException | IllegalArgumentException e) {
-            throw source.error(e);
+            throw source.toIoException(e);
         }
         for (Map.Entry<ByteString, ByteString> entry : all.entrySet()) {
             records.put(entry.getKey(), entry.getValue());
@@ -85,14 +85,15 @@ final class YamlFormat implements KeyFileFormat {
     }
 
     /** Returns the root of the file's only non-empty YAML document, or null if there is none. */
-    private static @Nullable Node compose(SourceFile source) throws IOException {
-        String text = source.text();
+    private static @Nullable Node parseSingleDocument(SourceFile source) throws IOException {
+        String text = source.readText();
         YamlValidator.check(text, false); // Bounds what aliases expand to, and refuses cycles.
         if (source.validates()) {
             try {
                 YamlValidator.check(text, true);
             } catch (ConfigException e) {
-                source.notes().accept("Warning: " + source.error(e).getMessage() + "; the last value is imported");
+                source.notes()
+                        .accept("Warning: " + source.toIoException(e).getMessage() + "; the last value is imported");
             }
         }
         LoaderOptions options = new LoaderOptions();
@@ -115,12 +116,12 @@ final class YamlFormat implements KeyFileFormat {
         return root;
     }
 
-    private static void flatten(Path source, ByteString above, Node node, Map<ByteString, ByteString> all)
+    private static void flatten(Path source, ByteString prefix, Node node, Map<ByteString, ByteString> all)
             throws IOException {
         for (Map.Entry<ByteString, Node> entry : entries(source, node).entrySet()) {
-            ByteString key = above.concat(entry.getKey());
+            ByteString key = prefix.concat(entry.getKey());
             if (entry.getValue() instanceof ScalarNode value) {
-                all.put(key, bytes(source, value));
+                all.put(key, scalarBytes(source, value));
             } else {
                 flatten(source, key.concat(ByteString.copyFromUtf8("/")), entry.getValue(), all);
             }
@@ -144,13 +145,13 @@ final class YamlFormat implements KeyFileFormat {
                     entries(source, merged).forEach(entries::putIfAbsent);
                 }
             } else {
-                entries.put(bytes(source, tuple.getKeyNode()), value);
+                entries.put(scalarBytes(source, tuple.getKeyNode()), value);
             }
         }
         return entries;
     }
 
-    private static ByteString bytes(Path source, Node node) throws IOException {
+    private static ByteString scalarBytes(Path source, Node node) throws IOException {
         if (!(node instanceof ScalarNode scalar)) {
             throw syntaxError(source, node.getStartMark(), "a key must be a string");
         }
@@ -159,7 +160,7 @@ final class YamlFormat implements KeyFileFormat {
                 : ByteString.copyFromUtf8(scalar.getValue());
     }
 
-    private static IOException syntaxError(Path source, Mark place, String what) {
-        return new IOException(source + ", line " + (place.getLine() + 1) + ": " + what);
+    private static IOException syntaxError(Path source, Mark position, String description) {
+        return new IOException(source + ", line " + (position.getLine() + 1) + ": " + description);
     }
 }

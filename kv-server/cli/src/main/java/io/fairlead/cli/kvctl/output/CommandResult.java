@@ -52,7 +52,7 @@ public interface CommandResult {
 
             @Override
             public void printFields(FieldPrinter fields) {
-                fields.header(message);
+                fields.printHeader(message);
             }
 
             @Override

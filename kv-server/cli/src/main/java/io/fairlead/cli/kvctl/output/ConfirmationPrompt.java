@@ -23,8 +23,8 @@ public final class ConfirmationPrompt {
         }
         terminal.err().print(question + " [y/N] ");
         terminal.err().flush();
-        String answer = terminal.readLine();
-        if (answer == null || !YES.matcher(answer).matches()) {
+        String response = terminal.readLine();
+        if (response == null || !YES.matcher(response).matches()) {
             throw new CommandException(CommandException.FAILED, "canceled: nothing was changed");
         }
     }

@@ -18,13 +18,13 @@ public final class Escapes {
     private Escapes() {}
 
     /** Escapes invalid UTF-8 and control characters, except newlines and tabs, for display on a terminal. */
-    static String forScreen(ByteString bytes) {
+    static String escapeForTerminal(ByteString bytes) {
         return escape(bytes, false);
     }
 
     /** Escapes bytes for a single line of output, including newlines and tabs. */
     public static String singleLine(ByteString bytes) {
-        return forScreen(bytes).replace("\n", "\\n").replace("\t", "\\t");
+        return escapeForTerminal(bytes).replace("\n", "\\n").replace("\t", "\\t");
     }
 
     /** Returns the bytes as a double-quoted string, like Go's {@code %q}. */

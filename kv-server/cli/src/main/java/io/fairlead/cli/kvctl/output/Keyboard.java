@@ -8,14 +8,14 @@ import java.util.List;
 
 /** Reads single keystrokes, without echo and without waiting for Enter. Closing it restores the terminal's settings. */
 public final class Keyboard implements AutoCloseable {
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     private final Terminal terminal;
-    private final Thread atEnd = new Thread(Keyboard::restore, "keyboard");
+    private final Thread shutdownHook = new Thread(Keyboard::restore, "keyboard");
 
     public Keyboard(Terminal terminal) {
         this.terminal = terminal;
-        Runtime.getRuntime().addShutdownHook(atEnd);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         stty("-icanon", "-echo");
     }
 
@@ -29,7 +29,7 @@ public final class Keyboard implements AutoCloseable {
                         return true;
                     }
                 }
-                Sleeps.sleepMillis(LOOK_MILLIS);
+                Sleeps.sleepMillis(POLL_MILLIS);
             }
         } catch (IOException e) {
             Sleeps.sleepMillis(time.toMillis()); // There is no keyboard input.
@@ -45,7 +45,7 @@ public final class Keyboard implements AutoCloseable {
     public void close() {
         restore();
         try {
-            boolean unused = Runtime.getRuntime().removeShutdownHook(atEnd);
+            boolean unused = Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
             // The JVM is already shutting down, and the hook restores the terminal again.
         }

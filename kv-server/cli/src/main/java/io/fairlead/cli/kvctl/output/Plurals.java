@@ -6,7 +6,7 @@ import java.util.Locale;
 public final class Plurals {
     private Plurals() {}
 
-    public static String keys(long count) {
+    public static String formatKeyCount(long count) {
         return count == 1 ? "1 key" : String.format(Locale.ROOT, "%d keys", count);
     }
 }

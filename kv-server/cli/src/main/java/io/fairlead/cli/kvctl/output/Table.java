@@ -8,7 +8,7 @@ import java.util.Locale;
 public final class Table {
     private final List<String> header;
     private final List<List<String>> rows = new ArrayList<>();
-    private boolean beginsLeft;
+    private boolean isLeftAligned;
 
     /** Creates an empty table with the given column titles. */
     public Table(String... header) {
@@ -19,19 +19,19 @@ public final class Table {
      * Left-aligns the cells of a framed table, which suits long text. The default is right alignment, as in etcdctl.
      */
     public Table alignLeft() {
-        beginsLeft = true;
+        isLeftAligned = true;
         return this;
     }
 
     /** Adds a row. */
-    public Table row(String... cells) {
+    public Table addRow(String... cells) {
         rows.add(List.of(cells));
         return this;
     }
 
     /** Prints the table with borders, like etcdctl. */
     public void printFramed(Terminal terminal) {
-        int[] widths = widths();
+        int[] widths = columnWidths();
         StringBuilder rule = new StringBuilder("+");
         for (int width : widths) {
             rule.append("-".repeat(width + 2)).append('+');
@@ -41,7 +41,7 @@ public final class Table {
         for (int i = 0; i < widths.length; i++) {
             String title = title(i);
             int left = (widths[i] - title.length()) / 2;
-            line.append(' ').append(" ".repeat(left)).append(terminal.in(Terminal.Color.BOLD, title));
+            line.append(' ').append(" ".repeat(left)).append(terminal.colorize(Terminal.Color.BOLD, title));
             line.append(" ".repeat(widths[i] - title.length() - left)).append(" |");
         }
         terminal.out().println(line);
@@ -51,7 +51,7 @@ public final class Table {
             line.append('|');
             for (int i = 0; i < widths.length; i++) {
                 String space = " ".repeat(widths[i] - width(row.get(i)));
-                line.append(' ').append(beginsLeft ? row.get(i) + space : space + row.get(i));
+                line.append(' ').append(isLeftAligned ? row.get(i) + space : space + row.get(i));
                 line.append(" |");
             }
             terminal.println(line.toString());
@@ -70,22 +70,23 @@ public final class Table {
 
     /** Prints aligned columns without borders. */
     public void printAligned(Terminal terminal) {
-        int[] widths = widths();
+        int[] widths = columnWidths();
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
-            line.append(padded(title(i), widths[i]));
+            line.append(padRight(title(i), widths[i]));
         }
-        terminal.out().println(terminal.in(Terminal.Color.BOLD, line.toString().stripTrailing()));
+        terminal.out()
+                .println(terminal.colorize(Terminal.Color.BOLD, line.toString().stripTrailing()));
         for (List<String> row : rows) {
             line.setLength(0);
             for (int i = 0; i < widths.length; i++) {
-                line.append(padded(row.get(i), widths[i]));
+                line.append(padRight(row.get(i), widths[i]));
             }
             terminal.println(line.toString().stripTrailing());
         }
     }
 
-    private static String padded(String cell, int width) {
+    private static String padRight(String cell, int width) {
         return cell + " ".repeat(width - width(cell) + 2);
     }
 
@@ -93,7 +94,7 @@ public final class Table {
         return header.get(column).replace('_', ' ').toUpperCase(Locale.ROOT);
     }
 
-    private int[] widths() {
+    private int[] columnWidths() {
         int[] widths = new int[header.size()];
         for (int i = 0; i < widths.length; i++) {
             widths[i] = width(header.get(i));

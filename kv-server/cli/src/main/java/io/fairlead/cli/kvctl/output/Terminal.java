@@ -34,18 +34,18 @@ public record Terminal(
      * Java cannot detect that.
      */
     public static Terminal ofProcess(Map<String, String> environment) {
-        String screens = System.getProperty("kvctl.screens", "");
+        String ttyDescriptors = System.getProperty("kvctl.screens", "");
         return new Terminal(
                 System.in,
-                stream(FileDescriptor.out),
-                stream(FileDescriptor.err),
-                screens.contains("1"),
-                screens.contains("2"),
+                openPrintStream(FileDescriptor.out),
+                openPrintStream(FileDescriptor.err),
+                ttyDescriptors.contains("1"),
+                ttyDescriptors.contains("2"),
                 environment.getOrDefault("NO_COLOR", "").isEmpty()
                         && !environment.getOrDefault("TERM", "dumb").equals("dumb"));
     }
 
-    private static PrintStream stream(FileDescriptor file) {
+    private static PrintStream openPrintStream(FileDescriptor file) {
         return new PrintStream(
                 new BufferedOutputStream(new FileOutputStream(file), 1 << 16), false, StandardCharsets.UTF_8);
     }
@@ -56,7 +56,7 @@ public record Terminal(
      */
     void println(ByteString bytes) {
         if (isStdoutTty) {
-            out.println(Escapes.forScreen(bytes));
+            out.println(Escapes.escapeForTerminal(bytes));
         } else {
             byte[] raw = bytes.toByteArray();
             out.write(raw, 0, raw.length);
@@ -70,8 +70,8 @@ public record Terminal(
     }
 
     /** Wraps text in ANSI color codes if colors are enabled. Does not escape the text. */
-    public String in(Color colour, String text) {
-        return isStdoutTty && hasColors ? colour.begin + text + "\u001b[0m" : text;
+    public String colorize(Color color, String text) {
+        return isStdoutTty && hasColors ? color.escapeCode + text + "\u001b[0m" : text;
     }
 
     /** Reads a line from standard input, or returns null at the end of input. */
@@ -91,12 +91,12 @@ public record Terminal(
     /** Prints a warning or error to standard error. */
     public void warn(String text) {
         out.flush();
-        err.println(isStderrTty ? Escapes.forScreen(LosslessUtf8.encode(text)) : text);
+        err.println(isStderrTty ? Escapes.escapeForTerminal(LosslessUtf8.encode(text)) : text);
         err.flush();
     }
 
     /** Returns a writer on standard output, for help text. */
-    public PrintWriter printer() {
+    public PrintWriter helpWriter() {
         return new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), true);
     }
 
@@ -124,10 +124,10 @@ public record Terminal(
         /** Dim, for secondary information. */
         FAINT("\u001b[2m");
 
-        private final String begin;
+        private final String escapeCode;
 
-        Color(String begin) {
-            this.begin = begin;
+        Color(String escapeCode) {
+            this.escapeCode = escapeCode;
         }
     }
 }

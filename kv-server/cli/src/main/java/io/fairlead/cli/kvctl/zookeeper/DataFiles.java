@@ -30,8 +30,8 @@ public record DataFiles(Path directory, List<Path> snapshots, Path logDirectory,
             return fromConfiguration(source, logDirectory);
         }
         boolean isFile = Files.isRegularFile(source);
-        Path directory = isFile ? source.resolveSibling(".") : versioned(source);
-        Path logs = logDirectory == null ? directory : versioned(logDirectory);
+        Path directory = isFile ? source.resolveSibling(".") : resolveVersionDirectory(source);
+        Path logs = logDirectory == null ? directory : resolveVersionDirectory(logDirectory);
         return new DataFiles(
                 directory,
                 isFile ? List.of(source) : list(directory, "snapshot."),
@@ -52,10 +52,10 @@ public record DataFiles(Path directory, List<Path> snapshots, Path logDirectory,
             throw new IOException(file + " does not set dataDir");
         }
         Path logs = Path.of(settings.getProperty("dataLogDir", data).strip());
-        return find(versioned(Path.of(data)), logDirectory == null ? logs : logDirectory);
+        return find(resolveVersionDirectory(Path.of(data)), logDirectory == null ? logs : logDirectory);
     }
 
-    private static Path versioned(Path directory) throws IOException {
+    private static Path resolveVersionDirectory(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             throw new NoSuchFileException(directory.toString());
         }

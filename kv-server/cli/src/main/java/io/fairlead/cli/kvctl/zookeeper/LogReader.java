@@ -36,20 +36,20 @@ final class LogReader {
         long expected = header.getLong();
         int length = header.getInt();
         if (length < 0 || length > JuteInput.MAX_LENGTH) {
-            throw corrupt("invalid length");
+            throw corruptRecordException("invalid length");
         }
         byte[] record = in.readNBytes(length);
         if (length > 0 && in.read() == END_OF_RECORD) {
             Adler32 checksum = new Adler32();
             checksum.update(record);
             if (checksum.getValue() != expected) {
-                throw corrupt("the checksum does not match");
+                throw corruptRecordException("the checksum does not match");
             }
             offset += RECORD_HEADER_BYTES + length + 1;
             return record;
         }
-        if (endsEarlier(record, expected) || !isRestEmpty()) {
-            throw corrupt("data follows an incomplete record");
+        if (hasValidRecordPrefix(record, expected) || !isRestEmpty()) {
+            throw corruptRecordException("data follows an incomplete record");
         }
         isTorn = expected != 0 || length != 0;
         return null;
@@ -64,7 +64,7 @@ final class LogReader {
      * Returns whether a prefix of the bytes is a complete record. This detects a corrupt length field, which would
      * otherwise look like a torn write.
      */
-    private static boolean endsEarlier(byte[] record, long expected) {
+    private static boolean hasValidRecordPrefix(byte[] record, long expected) {
         Adler32 checksum = new Adler32();
         for (byte next : record) {
             if (next == END_OF_RECORD && checksum.getValue() == expected) {
@@ -86,7 +86,7 @@ final class LogReader {
         return true;
     }
 
-    private IOException corrupt(String reason) {
+    private IOException corruptRecordException(String reason) {
         return new IOException("corrupt record at offset " + offset + ": " + reason);
     }
 }

@@ -22,12 +22,12 @@ final class SnappyBlocks extends InputStream {
 
     @Override
     public int read() throws IOException {
-        return fill() ? block.readUnsignedByte() : -1;
+        return decompressNextBlock() ? block.readUnsignedByte() : -1;
     }
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-        if (!fill()) {
+        if (!decompressNextBlock()) {
             return -1;
         }
         int count = Math.min(length, block.readableBytes());
@@ -35,7 +35,7 @@ final class SnappyBlocks extends InputStream {
         return count;
     }
 
-    private boolean fill() throws IOException {
+    private boolean decompressNextBlock() throws IOException {
         while (!block.isReadable()) {
             in.mark(1);
             if (in.read() < 0) {

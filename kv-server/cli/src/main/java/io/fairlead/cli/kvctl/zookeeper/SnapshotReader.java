@@ -66,21 +66,21 @@ final class SnapshotReader {
         for (String path = in.readString(); !path.equals("/"); path = in.readString()) {
             tree.put(path.isEmpty() ? "/" : path, readNode(acls));
         }
-        readSeal();
+        verifySectionChecksum();
         // Two optional sections follow: the digest since release 3.6, and the last zxid since 3.9.
         if (hasBytes(DIGEST_BYTES + SEAL_BYTES)) {
             long digestZxid = in.readLong();
             int version = in.readInt();
             long digest = in.readLong();
-            readSeal();
-            include(digestZxid);
+            verifySectionChecksum();
+            advanceEndZxid(digestZxid);
             if (digestZxid == zxid && zxid > 0 && version == SourceTree.DIGEST_VERSION) {
                 tree.recordedDigest = OptionalLong.of(digest);
             }
         }
         if (hasBytes(Long.BYTES + SEAL_BYTES)) {
-            include(in.readLong());
-            readSeal();
+            advanceEndZxid(in.readLong());
+            verifySectionChecksum();
         }
         tree.zxid = zxid < 0 ? tree.snapshotEndZxid : zxid;
         return tree;
@@ -99,11 +99,11 @@ final class SnapshotReader {
         node.aversion = in.readInt();
         node.owner = in.readLong();
         node.pzxid = in.readLong();
-        include(Math.max(node.mzxid, node.pzxid));
+        advanceEndZxid(Math.max(node.mzxid, node.pzxid));
         return node;
     }
 
-    private void include(long zxid) {
+    private void advanceEndZxid(long zxid) {
         tree.snapshotEndZxid = Math.max(tree.snapshotEndZxid, zxid);
     }
 
@@ -113,7 +113,7 @@ final class SnapshotReader {
         return next.length == count;
     }
 
-    private void readSeal() throws IOException {
+    private void verifySectionChecksum() throws IOException {
         long computed = checksum.getValue();
         if (in.readLong() != computed || !in.readString().equals("/")) {
             throw new IOException("the checksum does not match");

@@ -86,7 +86,7 @@ public final class SourceLoader {
         long first = files.logs().isEmpty() ? 0 : zxidOf(files.logs().get(0));
         if (withLog && (first == 1 || first == (1L << 32) + 1)) {
             description.put("snapshot", "none");
-            return SourceTree.initial();
+            return SourceTree.newServerTree();
         }
         throw new IOException("no intact snapshot in " + files.directory()
                 + "\n  name ZooKeeper's dataDir, its zoo.cfg, or a snapshot file");

@@ -35,7 +35,7 @@ public final class SourceTree {
     OptionalLong recordedDigest = OptionalLong.empty();
 
     /** The tree of a new ZooKeeper server. */
-    static SourceTree initial() {
+    static SourceTree newServerTree() {
         SourceTree tree = new SourceTree();
         for (String path : TreePaths.BUILT_IN.keySet()) {
             SourceNode node = new SourceNode();
@@ -56,7 +56,7 @@ public final class SourceTree {
         if (node.isEphemeral()) {
             ephemerals.computeIfAbsent(node.owner, any -> new HashSet<>()).add(path);
         }
-        grow(sizeOf(path, node));
+        trackHeapUsage(sizeOf(path, node));
     }
 
     void remove(String path) {
@@ -64,14 +64,14 @@ public final class SourceTree {
         if (node != null) {
             ephemerals.computeIfPresent(
                     node.owner, (any, paths) -> paths.remove(path) && paths.isEmpty() ? null : paths);
-            grow(-sizeOf(path, node));
+            trackHeapUsage(-sizeOf(path, node));
         }
     }
 
     void setData(SourceNode node, byte @Nullable [] data) {
         int before = node.dataLength();
         node.data = data;
-        grow(node.dataLength() - before);
+        trackHeapUsage(node.dataLength() - before);
     }
 
     List<String> ephemeralsOf(long session) {
@@ -88,7 +88,7 @@ public final class SourceTree {
         return NODE_BYTES + 2L * path.length() + node.dataLength();
     }
 
-    private void grow(long bytes) {
+    private void trackHeapUsage(long bytes) {
         heapBytes += bytes;
         if (heapBytes > MAX_BYTES) {
             throw new CommandException(

@@ -96,7 +96,7 @@ final class TransactionReplay {
             case DELETE, DELETE_CONTAINER -> delete(in.readString());
             case SET_DATA, RECONFIG -> setData(in);
             case SET_ACL -> setAcl(in);
-            case MULTI -> multi(in);
+            case MULTI -> applyMulti(in);
             case CLOSE_SESSION -> closeSession(in);
             case CREATE_SESSION, ERROR -> in.skipNBytes(Integer.BYTES);
             case CHECK -> {}
@@ -166,7 +166,7 @@ final class TransactionReplay {
     /**
      * Applies a multi transaction, unless it failed. A failed multi is also logged, with at least one error operation.
      */
-    private void multi(JuteInput in) throws IOException {
+    private void applyMulti(JuteInput in) throws IOException {
         List<Operation> operations = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             int type = in.readInt();

@@ -53,7 +53,7 @@ public final class TreeImport {
     }
 
     /** Returns the cluster's remaining capacity for znodes. Fails if this user may not import. */
-    public static JsonNode capacity(HttpApiClient http) {
+    public static JsonNode fetchCapacity(HttpApiClient http) {
         try {
             return http.send("GET", ROOT + "capacity", null);
         } catch (CallException e) {
@@ -70,7 +70,7 @@ public final class TreeImport {
         report.set("source", source.description());
         ArrayNode conflictList = report.putArray("conflicts");
         ArrayNode problems = report.putArray("problems");
-        select(excluded, capacity, report, problems);
+        selectPaths(excluded, capacity, report, problems);
         int oversized = problems.size();
         batchBytes = Math.min(BATCH_BYTES, capacity.path("requestBytes").asLong());
         send("preview", response -> {
@@ -90,7 +90,7 @@ public final class TreeImport {
                 .put("nextRevision", Math.max(revision, source.afterZxid()) + 1);
     }
 
-    private void select(List<String> excluded, JsonNode capacity, ObjectNode report, ArrayNode problems) {
+    private void selectPaths(List<String> excluded, JsonNode capacity, ObjectNode report, ArrayNode problems) {
         ArrayNode ephemeral = report.putArray("ephemeral");
         ArrayNode reserved = report.putArray("reserved");
         for (String top : excluded) {
@@ -125,12 +125,12 @@ public final class TreeImport {
 
     private static Optional<String> sizeProblem(String path, SourceNode node, JsonNode capacity) {
         int bytes = node.toOp(path).build().getSerializedSize();
-        return excess(node.dataLength(), capacity.path("dataBytes"), "--zookeeper-max-buffer-bytes")
-                .or(() -> excess(bytes, capacity.path("nodeBytes"), "the limit znodes_item"))
-                .or(() -> excess(bytes, capacity.path("requestBytes"), "--max-request-bytes"));
+        return describeExceededLimit(node.dataLength(), capacity.path("dataBytes"), "--zookeeper-max-buffer-bytes")
+                .or(() -> describeExceededLimit(bytes, capacity.path("nodeBytes"), "the limit znodes_item"))
+                .or(() -> describeExceededLimit(bytes, capacity.path("requestBytes"), "--max-request-bytes"));
     }
 
-    private static Optional<String> excess(int bytes, JsonNode allowed, String limit) {
+    private static Optional<String> describeExceededLimit(int bytes, JsonNode allowed, String limit) {
         return bytes > allowed.asLong()
                 ? Optional.of(bytes + " bytes, but " + limit + " allows " + allowed.asLong())
                 : Optional.empty();

@@ -49,42 +49,42 @@ class SrvDiscoveryTest {
             try {
                 packet.setLength(512);
                 socket.receive(packet);
-                ByteBuffer answer = answer(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
-                socket.send(new DatagramPacket(answer.array(), answer.position(), packet.getSocketAddress()));
+                ByteBuffer response = buildResponse(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
+                socket.send(new DatagramPacket(response.array(), response.position(), packet.getSocketAddress()));
             } catch (IOException e) {
                 return; // The socket was closed.
             }
         }
     }
 
-    private static ByteBuffer answer(ByteBuffer question) {
-        short id = question.getShort();
-        question.position(HEADER_BYTES);
+    private static ByteBuffer buildResponse(ByteBuffer query) {
+        short id = query.getShort();
+        query.position(HEADER_BYTES);
         StringBuilder name = new StringBuilder();
-        for (int length = question.get(); length > 0; length = question.get()) {
+        for (int length = query.get(); length > 0; length = query.get()) {
             byte[] label = new byte[length];
-            question.get(label);
+            query.get(label);
             name.append(name.length() == 0 ? "" : ".").append(new String(label, StandardCharsets.US_ASCII));
         }
-        int end = question.position() + 4; // The query type and class follow the name.
+        int end = query.position() + 4; // The query type and class follow the name.
         Integer port = RECORDS.get(name.toString());
-        ByteBuffer answer = ByteBuffer.allocate(512)
+        ByteBuffer response = ByteBuffer.allocate(512)
                 .putShort(id)
                 .putShort(port == null ? NO_SUCH_NAME : FOUND)
                 .putShort((short) 1)
                 .putShort((short) (port == null ? 0 : 1))
                 .putInt(0)
-                .put(question.slice(HEADER_BYTES, end - HEADER_BYTES));
+                .put(query.slice(HEADER_BYTES, end - HEADER_BYTES));
         if (port != null) {
             byte[] host = "\2n1\7example\3org\0".getBytes(StandardCharsets.US_ASCII);
-            answer.putShort((short) (0xC000 | HEADER_BYTES)).putShort(SRV).putShort((short) 1);
-            answer.putInt(60).putShort((short) (6 + host.length));
-            answer.putShort((short) 0)
+            response.putShort((short) (0xC000 | HEADER_BYTES)).putShort(SRV).putShort((short) 1);
+            response.putInt(60).putShort((short) (6 + host.length));
+            response.putShort((short) 0)
                     .putShort((short) 0)
                     .putShort(port.shortValue())
                     .put(host);
         }
-        return answer;
+        return response;
     }
 
     private String resolver() {
@@ -92,7 +92,7 @@ class SrvDiscoveryTest {
     }
 
     @Test
-    void encrypted_members_come_first_and_alone_if_that_is_wanted() {
+    void tls_endpoints_come_first_and_plaintext_endpoints_can_be_excluded() {
         assertThat(new SrvDiscovery("example.org", "", true).endpoints(resolver()))
                 .containsExactly("https://n1.example.org:2379", "http://n1.example.org:2380");
         assertThat(new SrvDiscovery("example.org", "", false).endpoints(resolver()))
@@ -100,7 +100,7 @@ class SrvDiscoveryTest {
     }
 
     @Test
-    void a_domain_may_have_several_clusters_or_none() {
+    void srv_name_selects_a_cluster_and_missing_records_are_an_error() {
         assertThat(new SrvDiscovery("example.org", "shop", true).endpoints(resolver()))
                 .containsExactly("http://n1.example.org:2381");
         assertThatThrownBy(() -> new SrvDiscovery("example.com", "", true).endpoints(resolver()))

@@ -27,13 +27,13 @@ class GoDurationConverterTest {
                 "1m30s",
                 "25h0m1.25s"
             })
-    void formats_as_go_does(String text) {
+    void durations_are_formatted_in_go_syntax(String text) {
         assertThat(GoDurationConverter.format(converter.convert(text))).isEqualTo(text);
     }
 
     @ParameterizedTest
     @CsvSource({"1d, PT24H", "2 minutes, PT2M"})
-    void accepts_the_forms_of_the_shared_parser(String text, Duration expected) {
+    void durations_accept_days_and_spelled_out_units(String text, Duration expected) {
         assertThat(converter.convert(text)).isEqualTo(expected);
     }
 

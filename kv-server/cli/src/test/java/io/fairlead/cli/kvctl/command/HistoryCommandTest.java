@@ -44,46 +44,48 @@ class HistoryCommandTest {
         assertThat(screen.call("put", key, value).text()).isEqualTo("OK\n");
     }
 
-    private String get(String... arguments) {
+    private String outputOf(String... arguments) {
         return screen.call(arguments).text();
     }
 
     @Test
-    void a_key_has_every_value_that_it_ever_had() {
-        assertThat(get("history", "/shop/colour").lines())
+    void history_lists_all_changes_newest_first() {
+        assertThat(outputOf("history", "/shop/colour").lines())
                 .hasSize(3)
                 .satisfiesExactly(
                         header -> assertThat(header).matches("REVISION +TIME +CHANGE +VALUE"),
                         newest -> assertThat(newest)
                                 .matches("4 +\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d +changed +blue"),
                         oldest -> assertThat(oldest).matches("2 .* created +red"));
-        assertThat(get("history", "--prefix", "/shop/", "--limit", "2").lines().skip(1))
+        assertThat(outputOf("history", "--prefix", "/shop/", "--limit", "2")
+                        .lines()
+                        .skip(1))
                 .satisfiesExactly(
                         newest -> assertThat(newest).matches("6 .* created +/shop/name +corner\\\\nshop"),
                         before -> assertThat(before).matches("5 .* deleted +/shop/size"));
     }
 
     @Test
-    void the_history_begins_where_it_was_compacted() {
+    void history_starts_at_the_compaction_revision() {
         assertThat(screen.call("compaction", "4").exitCode()).isZero();
 
-        assertThat(get("history", "/shop/colour").lines().skip(1))
+        assertThat(outputOf("history", "/shop/colour").lines().skip(1))
                 .singleElement()
                 .satisfies(newest -> assertThat(newest).startsWith("4 "));
         assertThat(screen.call("get", "/shop/colour", "--at", "3").text()).contains("compacted");
     }
 
     @Test
-    void a_key_can_be_read_as_it_was_at_a_revision_or_a_time() {
-        assertThat(get("get", "/shop/colour", "--at", "3")).isEqualTo("/shop/colour\nred\n");
-        assertThat(get("get", "/shop/colour", "--at", "0 seconds ago")).isEqualTo("/shop/colour\nblue\n");
-        assertThat(get("get", "/shop/colour", "--at", "2 days ago")).isEmpty();
-        assertThat(get("get", "/shop/colour", "--at", "noon")).contains("invalid point in time 'noon'");
+    void key_can_be_read_as_it_was_at_a_revision_or_a_time() {
+        assertThat(outputOf("get", "/shop/colour", "--at", "3")).isEqualTo("/shop/colour\nred\n");
+        assertThat(outputOf("get", "/shop/colour", "--at", "0 seconds ago")).isEqualTo("/shop/colour\nblue\n");
+        assertThat(outputOf("get", "/shop/colour", "--at", "2 days ago")).isEmpty();
+        assertThat(outputOf("get", "/shop/colour", "--at", "noon")).contains("invalid point in time 'noon'");
     }
 
     @Test
-    void two_moments_differ_in_what_was_put_and_deleted() {
-        assertThat(get("diff", "3", "now", "/shop/")).isEqualTo("""
+    void diff_shows_changed_created_and_deleted_keys() {
+        assertThat(outputOf("diff", "3", "now", "/shop/")).isEqualTo("""
                         @@ /shop/colour
                         - red
                         + blue
@@ -92,34 +94,36 @@ class HistoryCommandTest {
                         @@ /shop/size
                         - 10
                         """);
-        assertThat(get("diff", "4", "5", "/shop/c")).isEmpty();
+        assertThat(outputOf("diff", "4", "5", "/shop/c")).isEmpty();
     }
 
     @Test
-    void a_prefix_goes_back_in_one_revision_when_that_is_confirmed() {
+    void confirmed_rollback_restores_a_prefix_in_one_revision() {
         assertThat(screen.call("rollback", "/shop/", "--to", "3").text()).contains("add --yes");
-        assertThat(screen.type("n", "rollback", "/shop/", "--to", "3").text())
+        assertThat(screen.runInteractively("n", "rollback", "/shop/", "--to", "3")
+                        .text())
                 .contains("Change 3 keys?", "canceled: nothing was changed");
-        assertThat(get("get", "/shop/colour")).contains("blue");
+        assertThat(outputOf("get", "/shop/colour")).contains("blue");
 
-        assertThat(screen.type("y", "rollback", "/shop/", "--to", "3").text())
+        assertThat(screen.runInteractively("y", "rollback", "/shop/", "--to", "3")
+                        .text())
                 .contains("Rolled back 3 keys to revision 3. The new revision is 7.");
 
-        assertThat(get("get", "--prefix", "/shop/")).isEqualTo("/shop/colour\nred\n/shop/size\n10\n");
-        assertThat(get("rollback", "/shop/", "--to", "3"))
+        assertThat(outputOf("get", "--prefix", "/shop/")).isEqualTo("/shop/colour\nred\n/shop/size\n10\n");
+        assertThat(outputOf("rollback", "/shop/", "--to", "3"))
                 .isEqualTo("Nothing to roll back: the keys already match revision 3.\n");
     }
 
     @Test
-    void a_key_that_went_with_its_lease_does_not_come_back() {
+    void rollback_skips_keys_whose_lease_has_ended() {
         assertThat(screen.call("lease", "grant", "600", "-w", "json").exitCode())
                 .isZero();
-        String lease = get("lease", "list").lines().skip(1).findFirst().orElseThrow();
+        String lease = outputOf("lease", "list").lines().skip(1).findFirst().orElseThrow();
         assertThat(screen.call("put", "/shop/open", "yes", "--lease", lease).exitCode())
                 .isZero();
         assertThat(screen.call("lease", "revoke", lease).exitCode()).isZero();
 
-        assertThat(get("rollback", "/shop/", "--to", "7", "--yes")).isEqualTo("""
+        assertThat(outputOf("rollback", "/shop/", "--to", "7", "--yes")).isEqualTo("""
                         skipped a key whose lease has ended: /shop/open
                         Nothing to roll back: the keys already match revision 7.
                         """);
@@ -127,7 +131,7 @@ class HistoryCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"keys.jsonl", "keys.yaml", "keys"})
-    void what_is_exported_is_imported_to_the_byte_and_once(String name) throws IOException {
+    void export_and_import_preserve_bytes_and_reimport_changes_nothing(String name) throws IOException {
         Path binary = Files.write(directory.resolve("binary"), BINARY);
         String file = directory.resolve(name).toString();
         put("/shop/", "");
@@ -137,24 +141,26 @@ class HistoryCommandTest {
                 .isEqualTo("Changed 1 of 1 key.\n");
         Files.delete(binary);
 
-        assertThat(get("export", "/shop/", file)).contains("Exported 6 keys at revision 10 to " + file + ".");
-        assertThat(get("import", "/copy/", file)).isEqualTo("Changed 6 of 6 keys.\n");
-        assertThat(get("import", "/copy/", file)).isEqualTo("Changed 0 of 6 keys.\n");
+        assertThat(outputOf("export", "/shop/", file)).contains("Exported 6 keys at revision 10 to " + file + ".");
+        assertThat(outputOf("import", "/copy/", file)).isEqualTo("Changed 6 of 6 keys.\n");
+        assertThat(outputOf("import", "/copy/", file)).isEqualTo("Changed 0 of 6 keys.\n");
 
-        assertThat(get("get", "--prefix", "/copy/", "-w", "fields").lines().filter(HistoryCommandTest::isText))
-                .containsExactlyElementsOf(get("get", "--prefix", "/shop/", "-w", "fields")
+        assertThat(outputOf("get", "--prefix", "/copy/", "-w", "fields")
                         .lines()
-                        .filter(HistoryCommandTest::isText)
+                        .filter(HistoryCommandTest::isKeyOrValueField))
+                .containsExactlyElementsOf(outputOf("get", "--prefix", "/shop/", "-w", "fields")
+                        .lines()
+                        .filter(HistoryCommandTest::isKeyOrValueField)
                         .map(line -> line.replace("/shop/", "/copy/"))
                         .toList());
     }
 
-    private static boolean isText(String line) {
+    private static boolean isKeyOrValueField(String line) {
         return line.startsWith("\"Key\"") || line.startsWith("\"Value\"");
     }
 
     @Test
-    void the_last_value_of_a_key_counts_however_far_the_others_are() throws IOException {
+    void import_keeps_last_value_of_duplicate_key_across_batches() throws IOException {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 2_000; i++) {
             lines.append("{\"key\":\"")
@@ -165,14 +171,14 @@ class HistoryCommandTest {
         }
         String file = Files.writeString(directory.resolve("many.jsonl"), lines).toString();
 
-        assertThat(get("import", "/many/", file)).contains(" of 2000 keys.");
+        assertThat(outputOf("import", "/many/", file)).contains(" of 2000 keys.");
 
-        assertThat(get("get", "/many/0")).isEqualTo("/many/0\n1995\n");
-        assertThat(get("get", "--prefix", "/many/", "--count-only")).isEqualTo("1715\n");
+        assertThat(outputOf("get", "/many/0")).isEqualTo("/many/0\n1995\n");
+        assertThat(outputOf("get", "--prefix", "/many/", "--count-only")).isEqualTo("1715\n");
     }
 
     @Test
-    void a_file_that_cannot_be_imported_changes_nothing_and_the_error_says_why() throws IOException {
+    void file_that_cannot_be_imported_changes_nothing_and_the_error_says_why() throws IOException {
         String text = Files.writeString(directory.resolve("notes.txt"), "a=1\n").toString();
         String yaml = Files.writeString(directory.resolve("list.yaml"), "colour: green\nsizes: [1, 2]\n")
                 .toString();
@@ -187,14 +193,14 @@ class HistoryCommandTest {
                         .text())
                 .contains("no such directory: " + directory.resolve("no"));
 
-        assertThat(get("get", "/shop/colour")).isEqualTo("/shop/colour\nblue\n");
+        assertThat(outputOf("get", "/shop/colour")).isEqualTo("/shop/colour\nblue\n");
     }
 
     @Test
-    void properties_have_texts_alone_and_nothing_is_left_of_a_file_that_cannot_be_written() throws IOException {
+    void properties_export_rejects_binary_values_and_leaves_no_partial_file() throws IOException {
         String file = directory.resolve("shop.properties").toString();
 
-        assertThat(get("export", "/shop/", file, "--at", "4"))
+        assertThat(outputOf("export", "/shop/", file, "--at", "4"))
                 .contains("Exported 2 keys at revision 4 to " + file + ".");
         assertThat(Path.of(file)).hasContent("colour=blue\nsize=10\n");
 
@@ -202,7 +208,7 @@ class HistoryCommandTest {
         assertThat(screen.call("import", "/shop/", directory.toString()).exitCode())
                 .isZero();
         String other = directory.resolve("other.properties").toString();
-        assertThat(get("export", "/shop/", other))
+        assertThat(outputOf("export", "/shop/", other))
                 .contains("is not valid UTF-8")
                 .contains("use .jsonl");
         try (var files = Files.list(directory)) {

@@ -17,7 +17,7 @@ class PointInTimeDurationsTest {
 
     @ParameterizedTest
     @CsvSource({"500ms, PT0.5S", "500 ms ago, PT0.5S", "1.5h, PT90M", "999999999d, P999999999D"})
-    void a_duration_is_subtracted_from_now(String text, Duration expected) {
+    void duration_is_subtracted_from_now(String text, Duration expected) {
         assertThat(new PointInTime(text).toInstant(CLOCK))
                 .isEqualTo(CLOCK.instant().minus(expected));
     }

@@ -28,13 +28,13 @@ class PointInTimeTest {
         "2026-01-30T08:15:00Z, 2026-01-30T08:15:00Z",
         "2026-01-30T08:15:00+02:00, 2026-01-30T06:15:00Z"
     })
-    void a_time_is_read_as_it_is_meant(String text, Instant expected) {
+    void absolute_and_relative_times_are_parsed(String text, Instant expected) {
         assertThat(new PointInTime(text).toInstant(CLOCK)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ago", "yesterday", "10 parsecs ago", "5 minutes or so", "25:00", "-1"})
-    void what_is_no_time_is_refused_with_examples(String text) {
+    void invalid_time_is_rejected_with_examples(String text) {
         assertThatThrownBy(() -> new PointInTime(text).toInstant(CLOCK)).hasMessageContaining("'10 minutes ago'");
     }
 }

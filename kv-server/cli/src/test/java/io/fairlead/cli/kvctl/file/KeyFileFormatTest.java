@@ -62,7 +62,7 @@ class KeyFileFormatTest {
     }
 
     @Test
-    void a_named_charset_takes_precedence() throws IOException {
+    void explicit_charset_overrides_detection() throws IOException {
         assertThat(read("a.properties", "a=Zażółć".getBytes(Charset.forName("ISO-8859-2")), "ISO-8859-2", true))
                 .containsExactly(entry("a", "Zażółć"));
     }
@@ -98,7 +98,7 @@ class KeyFileFormatTest {
     }
 
     @Test
-    void no_value_is_dropped_without_a_message() throws IOException {
+    void import_reports_duplicate_keys_and_extra_documents() throws IOException {
         assertThatThrownBy(() -> readYaml("a: 1\n---\nb: 2\n")).hasMessageContaining("line 3: a second document");
         assertThat(readYaml("a: 1\na: 2\n")).containsExactly(entry("a", "2"));
         assertThat(notes).anyMatch(note -> note.contains("duplicate key"));

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 /** Tables are drawn as etcdctl draws them. */
 class TableTest {
     @Test
-    void titles_are_in_the_middle_and_cells_on_the_right() {
-        Table table =
-                new Table("ID", "Status", "Name", "hash_revision").row("8211f1d0f64f3269", "started", "default", "21");
+    void framed_table_centers_titles_and_right_aligns_cells() {
+        Table table = new Table("ID", "Status", "Name", "hash_revision")
+                .addRow("8211f1d0f64f3269", "started", "default", "21");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
 

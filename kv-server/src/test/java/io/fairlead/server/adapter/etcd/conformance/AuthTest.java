@@ -52,7 +52,7 @@ import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.kv.proto.UserAddOptions;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.proto.WatchResponse;
-import io.fairlead.server.Calls;
+import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.TestMember;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.AfterEach;
@@ -62,20 +62,20 @@ import org.junit.jupiter.api.Test;
 /** Tests authentication and authorization. */
 class AuthTest extends ConformanceTest {
     private static final String SERVICE = "etcdserverpb.Auth/";
-    private static final String NAMELESS = "etcdserver: user name is empty";
+    private static final String USER_NAME_EMPTY = "etcdserver: user name is empty";
     private static final String DENIED = "etcdserver: permission denied";
     private static final String INVALID_TOKEN = "etcdserver: invalid auth token";
 
-    private Calls root;
+    private GrpcTestClient root;
 
     AuthTest(Endpoint etcd) {
         super(etcd);
-        root = etcd.calls();
+        root = etcd.grpcClient();
     }
 
     @BeforeEach
-    void enable() {
-        needsWholeCluster();
+    void enableAuth() {
+        assumeDedicatedCluster();
         addUser("root");
         root.call(
                 SERVICE + "UserGrantRole",
@@ -100,11 +100,11 @@ class AuthTest extends ConformanceTest {
                 SERVICE + "AuthEnable",
                 AuthEnableRequest.getDefaultInstance(),
                 AuthEnableResponse.getDefaultInstance());
-        root = signIn("root");
+        root = authenticateAs("root");
     }
 
     @AfterEach
-    void disable() {
+    void disableAuth() {
         if (!etcd.isDisposable()) {
             return;
         }
@@ -112,13 +112,13 @@ class AuthTest extends ConformanceTest {
                 SERVICE + "AuthDisable",
                 AuthDisableRequest.getDefaultInstance(),
                 AuthDisableResponse.getDefaultInstance());
-        AuthUserListResponse users = etcd.calls()
+        AuthUserListResponse users = etcd.grpcClient()
                 .call(
                         SERVICE + "UserList",
                         AuthUserListRequest.getDefaultInstance(),
                         AuthUserListResponse.getDefaultInstance());
-        users.getUsersList().forEach(user -> deleteUser(etcd.calls(), user));
-        etcd.calls()
+        users.getUsersList().forEach(user -> deleteUser(etcd.grpcClient(), user));
+        etcd.grpcClient()
                 .call(
                         SERVICE + "RoleDelete",
                         AuthRoleDeleteRequest.newBuilder().setRole("clerk").build(),
@@ -133,19 +133,19 @@ class AuthTest extends ConformanceTest {
                 AuthUserAddResponse.getDefaultInstance());
     }
 
-    private static void deleteUser(Calls calls, String name) {
+    private static void deleteUser(GrpcTestClient calls, String name) {
         calls.call(
                 SERVICE + "UserDelete",
                 AuthUserDeleteRequest.newBuilder().setName(name).build(),
                 AuthUserDeleteResponse.getDefaultInstance());
     }
 
-    private Calls signIn(String name) {
-        return etcd.calls().withToken(authenticate(name, name));
+    private GrpcTestClient authenticateAs(String name) {
+        return etcd.grpcClient().withToken(authenticate(name, name));
     }
 
     private String authenticate(String name, String password) {
-        return etcd.calls()
+        return etcd.grpcClient()
                 .call(
                         SERVICE + "Authenticate",
                         AuthenticateRequest.newBuilder()
@@ -156,7 +156,7 @@ class AuthTest extends ConformanceTest {
                 .getToken();
     }
 
-    private void permit(Permission.Type type, String from, String to) {
+    private void grantPermission(Permission.Type type, String from, String to) {
         root.call(
                 SERVICE + "RoleGrantPermission",
                 AuthRoleGrantPermissionRequest.newBuilder()
@@ -169,15 +169,15 @@ class AuthTest extends ConformanceTest {
                 AuthRoleGrantPermissionResponse.getDefaultInstance());
     }
 
-    private static void put(Calls user, PutRequest.Builder request) {
+    private static void put(GrpcTestClient user, PutRequest.Builder request) {
         user.call("etcdserverpb.KV/Put", request.build(), PutResponse.getDefaultInstance());
     }
 
-    private static RangeResponse range(Calls user, RangeRequest.Builder request) {
+    private static RangeResponse range(GrpcTestClient user, RangeRequest.Builder request) {
         return user.call("etcdserverpb.KV/Range", request.build(), RangeResponse.getDefaultInstance());
     }
 
-    private RangeRequest.Builder between(String from, String to) {
+    private RangeRequest.Builder rangeBetween(String from, String to) {
         return RangeRequest.newBuilder().setKey(key(from)).setRangeEnd(key(to));
     }
 
@@ -186,55 +186,55 @@ class AuthTest extends ConformanceTest {
     }
 
     @Test
-    void only_who_signs_in_with_the_right_password_gets_in() {
-        Calls nobody = etcd.calls();
+    void requests_require_authentication_with_the_correct_password() {
+        GrpcTestClient anonymous = etcd.grpcClient();
 
-        assertFails(() -> put(nobody, putting("a", "1")), Code.INVALID_ARGUMENT, NAMELESS);
-        assertFails(() -> range(nobody, one("a")), Code.INVALID_ARGUMENT, NAMELESS);
+        assertFails(() -> put(anonymous, putRequest("a", "1")), Code.INVALID_ARGUMENT, USER_NAME_EMPTY);
+        assertFails(() -> range(anonymous, rangeRequest("a")), Code.INVALID_ARGUMENT, USER_NAME_EMPTY);
         String wrong = "etcdserver: authentication failed, invalid user ID or password";
         assertFails(() -> authenticate("ann", "bob"), Code.INVALID_ARGUMENT, wrong);
         assertFails(() -> authenticate("ann", ""), Code.INVALID_ARGUMENT, wrong);
         assertFails(() -> authenticate("bob", "bob"), Code.INVALID_ARGUMENT, wrong);
-        put(root, putting("a", "1"));
-        assertThat(range(root, one("a")).getKvsCount()).isEqualTo(1);
+        put(root, putRequest("a", "1"));
+        assertThat(range(root, rangeRequest("a")).getKvsCount()).isEqualTo(1);
     }
 
     @Test
-    void a_token_must_be_one() {
+    void invalid_token_is_rejected() {
         for (String token : new String[] {"x", "byJWtJwZRrDYJkKH.42", authenticate("ann", "ann") + "x"}) {
-            Calls forger = etcd.calls().withToken(token);
+            GrpcTestClient forger = etcd.grpcClient().withToken(token);
 
-            assertFails(() -> put(forger, putting("a", "1")), Code.UNAUTHENTICATED, INVALID_TOKEN);
-            assertFails(() -> range(forger, one("a")), Code.UNAUTHENTICATED, INVALID_TOKEN);
+            assertFails(() -> put(forger, putRequest("a", "1")), Code.UNAUTHENTICATED, INVALID_TOKEN);
+            assertFails(() -> range(forger, rangeRequest("a")), Code.UNAUTHENTICATED, INVALID_TOKEN);
         }
     }
 
     @Test
-    void a_role_reads_and_writes_what_it_is_permitted_to() {
-        Calls ann = signIn("ann");
-        assertDenied(() -> put(ann, putting("a", "1")));
+    void role_permissions_control_reads_and_writes() {
+        GrpcTestClient ann = authenticateAs("ann");
+        assertDenied(() -> put(ann, putRequest("a", "1")));
 
-        permit(Permission.Type.WRITE, "a", "");
-        permit(Permission.Type.READ, "b", "d");
-        permit(Permission.Type.READWRITE, "d", "f");
+        grantPermission(Permission.Type.WRITE, "a", "");
+        grantPermission(Permission.Type.READ, "b", "d");
+        grantPermission(Permission.Type.READWRITE, "d", "f");
 
-        put(ann, putting("a", "1"));
-        assertDenied(() -> put(ann, putting("a", "1").setPrevKv(true)));
-        assertDenied(() -> range(ann, one("a")));
-        assertDenied(() -> put(ann, putting("b", "1")));
-        put(ann, putting("d", "1").setPrevKv(true));
-        assertThat(range(ann, between("c", "e")).getKvsCount())
+        put(ann, putRequest("a", "1"));
+        assertDenied(() -> put(ann, putRequest("a", "1").setPrevKv(true)));
+        assertDenied(() -> range(ann, rangeRequest("a")));
+        assertDenied(() -> put(ann, putRequest("b", "1")));
+        put(ann, putRequest("d", "1").setPrevKv(true));
+        assertThat(range(ann, rangeBetween("c", "e")).getKvsCount())
                 .as("two ranges that touch")
                 .isEqualTo(1);
-        assertDenied(() -> range(ann, between("c", "g")));
-        assertDenied(() -> range(ann, one("f")));
+        assertDenied(() -> range(ann, rangeBetween("c", "g")));
+        assertDenied(() -> range(ann, rangeRequest("f")));
     }
 
     @Test
-    void what_is_revoked_is_denied_at_once() {
-        permit(Permission.Type.READWRITE, "a", "");
-        Calls ann = signIn("ann");
-        put(ann, putting("a", "1"));
+    void revoking_a_permission_takes_effect_immediately() {
+        grantPermission(Permission.Type.READWRITE, "a", "");
+        GrpcTestClient ann = authenticateAs("ann");
+        put(ann, putRequest("a", "1"));
 
         root.call(
                 SERVICE + "RoleRevokePermission",
@@ -244,19 +244,19 @@ class AuthTest extends ConformanceTest {
                         .build(),
                 AuthRoleRevokePermissionResponse.getDefaultInstance());
 
-        assertDenied(() -> put(ann, putting("a", "2")));
-        assertDenied(() -> range(ann, one("a")));
+        assertDenied(() -> put(ann, putRequest("a", "2")));
+        assertDenied(() -> range(ann, rangeRequest("a")));
     }
 
     @Test
-    void a_transaction_needs_what_both_its_branches_need() {
-        permit(Permission.Type.READWRITE, "a", "");
-        Calls ann = signIn("ann");
+    void transaction_requires_permissions_for_both_branches() {
+        grantPermission(Permission.Type.READWRITE, "a", "");
+        GrpcTestClient ann = authenticateAs("ann");
         TxnRequest allowed = TxnRequest.newBuilder()
-                .addSuccess(RequestOp.newBuilder().setRequestPut(putting("a", "1")))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("a", "1")))
                 .build();
         TxnRequest denied = allowed.toBuilder()
-                .addFailure(RequestOp.newBuilder().setRequestRange(one("b")))
+                .addFailure(RequestOp.newBuilder().setRequestRange(rangeRequest("b")))
                 .build();
 
         ann.call("etcdserverpb.KV/Txn", allowed, TxnResponse.getDefaultInstance());
@@ -264,53 +264,53 @@ class AuthTest extends ConformanceTest {
     }
 
     @Test
-    void a_lease_ends_by_who_may_write_all_its_keys() {
-        permit(Permission.Type.READWRITE, "a", "");
-        Calls ann = signIn("ann");
+    void revoking_a_lease_requires_write_permission_on_all_its_keys() {
+        grantPermission(Permission.Type.READWRITE, "a", "");
+        GrpcTestClient ann = authenticateAs("ann");
         long lease = ann.call(
                         "etcdserverpb.Lease/LeaseGrant",
                         LeaseGrantRequest.newBuilder().setTTL(60).build(),
                         LeaseGrantResponse.getDefaultInstance())
                 .getID();
-        put(ann, putting("a", "1").setLease(lease));
-        put(root, putting("b", "1").setLease(lease));
+        put(ann, putRequest("a", "1").setLease(lease));
+        put(root, putRequest("b", "1").setLease(lease));
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
 
-        assertDenied(() -> put(ann, putting("a", "1").setLease(lease)));
+        assertDenied(() -> put(ann, putRequest("a", "1").setLease(lease)));
         assertDenied(
                 () -> ann.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance()));
         root.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance());
     }
 
     @Test
-    void a_watcher_needs_to_read_what_it_watches() throws InterruptedException {
-        permit(Permission.Type.READ, "a", "");
-        Calls ann = signIn("ann");
+    void watch_requires_read_permission() throws InterruptedException {
+        grantPermission(Permission.Type.READ, "a", "");
+        GrpcTestClient ann = authenticateAs("ann");
 
         try (TestMember.Stream<WatchRequest, WatchResponse> stream = watch(ann)) {
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a")));
             assertThat(stream.next().getCanceled()).isFalse();
-            stream.send(create(watching("b")));
+            stream.send(createWatch(watchRequest("b")));
             WatchResponse denied = stream.next();
             assertThat(denied.getCreated()).isTrue();
             assertThat(denied.getCanceled()).isTrue();
             assertThat(denied.getCancelReason()).isEqualTo("rpc error: code = PermissionDenied desc = " + DENIED);
 
-            put(root, putting("a", "1"));
+            put(root, putRequest("a", "1"));
             assertThat(stream.next().getEventsCount()).isEqualTo(1);
         }
     }
 
-    private static TestMember.Stream<WatchRequest, WatchResponse> watch(Calls user) {
+    private static TestMember.Stream<WatchRequest, WatchResponse> watch(GrpcTestClient user) {
         return user.open(
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
     @Test
-    void a_new_password_ends_the_tokens_of_the_old_one() {
-        permit(Permission.Type.READWRITE, "a", "");
-        Calls before = signIn("ann");
-        put(before, putting("a", "1"));
+    void password_change_invalidates_existing_tokens() {
+        grantPermission(Permission.Type.READWRITE, "a", "");
+        GrpcTestClient before = authenticateAs("ann");
+        put(before, putRequest("a", "1"));
 
         root.call(
                 SERVICE + "UserChangePassword",
@@ -320,30 +320,30 @@ class AuthTest extends ConformanceTest {
                         .build(),
                 AuthUserChangePasswordResponse.getDefaultInstance());
 
-        assertFails(() -> put(before, putting("a", "2")), Code.UNAUTHENTICATED, INVALID_TOKEN);
-        put(etcd.calls().withToken(authenticate("ann", "new")), putting("a", "2"));
+        assertFails(() -> put(before, putRequest("a", "2")), Code.UNAUTHENTICATED, INVALID_TOKEN);
+        put(etcd.grpcClient().withToken(authenticate("ann", "new")), putRequest("a", "2"));
     }
 
     @Test
-    void users_may_look_at_themselves_and_at_their_roles() {
-        Calls ann = signIn("ann");
+    void user_can_read_only_its_own_account_and_roles() {
+        GrpcTestClient ann = authenticateAs("ann");
 
-        assertThat(user(ann, "ann").getRolesList()).containsExactly("clerk");
-        assertDenied(() -> user(ann, "root"));
-        role(ann, "clerk");
-        assertDenied(() -> role(ann, "root"));
+        assertThat(getUser(ann, "ann").getRolesList()).containsExactly("clerk");
+        assertDenied(() -> getUser(ann, "root"));
+        getRole(ann, "clerk");
+        assertDenied(() -> getRole(ann, "root"));
         assertDenied(() -> deleteUser(ann, "ann"));
-        assertFails(() -> user(root, "bob"), Code.FAILED_PRECONDITION, "etcdserver: user name not found");
+        assertFails(() -> getUser(root, "bob"), Code.FAILED_PRECONDITION, "etcdserver: user name not found");
     }
 
-    private static AuthUserGetResponse user(Calls calls, String name) {
+    private static AuthUserGetResponse getUser(GrpcTestClient calls, String name) {
         return calls.call(
                 SERVICE + "UserGet",
                 AuthUserGetRequest.newBuilder().setName(name).build(),
                 AuthUserGetResponse.getDefaultInstance());
     }
 
-    private static AuthRoleGetResponse role(Calls calls, String name) {
+    private static AuthRoleGetResponse getRole(GrpcTestClient calls, String name) {
         return calls.call(
                 SERVICE + "RoleGet",
                 AuthRoleGetRequest.newBuilder().setRole(name).build(),
@@ -351,12 +351,12 @@ class AuthTest extends ConformanceTest {
     }
 
     @Test
-    void root_stays() {
+    void root_user_cannot_be_deleted() {
         assertFails(() -> deleteUser(root, "root"), Code.INVALID_ARGUMENT, "etcdserver: invalid auth management");
     }
 
     @Test
-    void a_user_without_password_cannot_sign_in() {
+    void passwordless_user_cannot_authenticate_with_a_password() {
         root.call(
                 SERVICE + "UserAdd",
                 AuthUserAddRequest.newBuilder()
@@ -372,42 +372,43 @@ class AuthTest extends ConformanceTest {
     }
 
     @Test
-    void only_root_looks_after_the_cluster() {
-        Calls ann = signIn("ann");
-        AlarmRequest activate = AlarmRequest.newBuilder()
+    void compaction_and_alarm_changes_require_root() {
+        GrpcTestClient ann = authenticateAs("ann");
+        AlarmRequest deactivate = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
                 .build();
 
-        if (etcd.release().has("3.7.0", "3.6.9", "3.5.28", "3.4.42")) {
+        if (etcd.serverVersion().isAtLeast("3.7.0", "3.6.9", "3.5.28", "3.4.42")) {
             assertDenied(() -> call(
                     ann,
                     "KV/Compact",
                     CompactionRequest.newBuilder().setRevision(1).build(),
                     CompactionResponse.getDefaultInstance()));
-            assertDenied(() -> call(ann, "Maintenance/Alarm", activate, AlarmResponse.getDefaultInstance()));
+            assertDenied(() -> call(ann, "Maintenance/Alarm", deactivate, AlarmResponse.getDefaultInstance()));
         }
-        call(root, "Maintenance/Alarm", activate, AlarmResponse.getDefaultInstance());
+        call(root, "Maintenance/Alarm", deactivate, AlarmResponse.getDefaultInstance());
         call(ann, "Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance());
     }
 
-    private static <Q extends Message, A extends Message> void call(Calls user, String method, Q request, A response) {
+    private static <Q extends Message, A extends Message> void call(
+            GrpcTestClient user, String method, Q request, A response) {
         user.call("etcdserverpb." + method, request, response);
     }
 
     @Test
-    void nobody_signs_in_where_there_is_no_door() {
+    void authenticate_fails_when_auth_is_disabled() {
         root.call(
                 SERVICE + "AuthDisable",
                 AuthDisableRequest.getDefaultInstance(),
                 AuthDisableResponse.getDefaultInstance());
-        root = etcd.calls();
+        root = etcd.grpcClient();
 
         assertFails(
                 () -> authenticate("ann", "ann"),
                 Code.FAILED_PRECONDITION,
                 "etcdserver: authentication is not enabled");
-        if (etcd.release().has("3.5.0")) {
-            put(etcd.calls().withToken("whatever"), putting("a", "1"));
+        if (etcd.serverVersion().isAtLeast("3.5.0")) {
+            put(etcd.grpcClient().withToken("whatever"), putRequest("a", "1"));
         }
     }
 }

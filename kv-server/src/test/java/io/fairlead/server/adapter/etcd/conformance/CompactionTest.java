@@ -15,24 +15,25 @@ class CompactionTest extends ConformanceTest {
 
     CompactionTest(Endpoint etcd) {
         super(etcd);
-        needsWholeCluster();
+        assumeDedicatedCluster();
     }
 
     @Test
-    void the_compacted_revision_is_the_oldest_that_can_be_read() {
+    void compacted_revision_is_the_oldest_that_can_be_read() {
         long gone = put("a", "1");
         long kept = put("a", "2");
         put("a", "3");
 
         etcd.compact(kept);
 
-        assertFails(() -> etcd.range(all().setRevision(gone)), Status.Code.OUT_OF_RANGE, COMPACTED);
-        assertThat(etcd.range(all().setRevision(kept)).getKvs(0).getValue()).isEqualTo(utf8("2"));
+        assertFails(() -> etcd.range(allKeysRequest().setRevision(gone)), Status.Code.OUT_OF_RANGE, COMPACTED);
+        assertThat(etcd.range(allKeysRequest().setRevision(kept)).getKvs(0).getValue())
+                .isEqualTo(utf8("2"));
         assertThat(get("a").getVersion()).isEqualTo(3);
     }
 
     @Test
-    void what_is_compacted_cannot_be_compacted_again() {
+    void compacting_a_compacted_or_future_revision_is_rejected() {
         long revision = put("a", "1");
         etcd.compact(revision);
 
@@ -44,12 +45,12 @@ class CompactionTest extends ConformanceTest {
     }
 
     @Test
-    void a_watcher_of_compacted_revisions_is_created_and_then_told_where_it_may_start() throws Exception {
+    void watcher_of_a_compacted_revision_is_cancelled_with_the_compact_revision() throws Exception {
         long gone = put("a", "1");
         long kept = put("a", "2");
         etcd.compact(kept);
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setStartRevision(gone)));
+            stream.send(createWatch(watchRequest("a").setStartRevision(gone)));
 
             WatchResponse created = stream.next();
             WatchResponse cancelled = stream.next();
@@ -61,19 +62,19 @@ class CompactionTest extends ConformanceTest {
             assertThat(cancelled.getCompactRevision()).isEqualTo(kept);
             assertThat(cancelled.getCancelReason()).isEmpty();
 
-            stream.send(create(watching("a").setStartRevision(cancelled.getCompactRevision())));
+            stream.send(createWatch(watchRequest("a").setStartRevision(cancelled.getCompactRevision())));
             assertThat(stream.next().getCreated()).isTrue();
             assertThat(stream.next().getEvents(0).getKv().getValue()).isEqualTo(utf8("2"));
         }
     }
 
     @Test
-    void what_was_there_before_is_not_told_if_it_is_compacted() throws Exception {
+    void event_omits_a_compacted_previous_value() throws Exception {
         put("a", "1");
         long second = put("a", "2");
         etcd.compact(second);
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setStartRevision(second).setPrevKv(true)));
+            stream.send(createWatch(watchRequest("a").setStartRevision(second).setPrevKv(true)));
             stream.next();
 
             Event event = stream.next().getEvents(0);

@@ -21,7 +21,7 @@ class CompareTest extends ConformanceTest {
         return Compare.newBuilder().setKey(key(name)).setTarget(target).setResult(result);
     }
 
-    private boolean holds(Compare.Builder... comparisons) {
+    private boolean evaluateComparisons(Compare.Builder... comparisons) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         for (Compare.Builder comparison : comparisons) {
             request.addCompare(comparison);
@@ -30,23 +30,24 @@ class CompareTest extends ConformanceTest {
     }
 
     @Test
-    void a_number_is_compared_from_the_side_of_the_key() {
+    void comparison_uses_the_stored_value_as_its_left_operand() {
         put("a", "1");
         put("a", "2");
 
-        assertThat(holds(
+        assertThat(evaluateComparisons(
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(2)))
                 .isTrue();
-        assertThat(holds(compare("a", CompareTarget.VERSION, CompareResult.NOT_EQUAL)
+        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.NOT_EQUAL)
                         .setVersion(2)))
                 .isFalse();
-        assertThat(holds(compare("a", CompareTarget.VERSION, CompareResult.GREATER)
+        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.GREATER)
                         .setVersion(1)))
                 .isTrue();
-        assertThat(holds(compare("a", CompareTarget.VERSION, CompareResult.GREATER)
+        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.GREATER)
                         .setVersion(2)))
                 .isFalse();
-        assertThat(holds(compare("a", CompareTarget.VERSION, CompareResult.LESS).setVersion(3)))
+        assertThat(evaluateComparisons(
+                        compare("a", CompareTarget.VERSION, CompareResult.LESS).setVersion(3)))
                 .isTrue();
     }
 
@@ -54,14 +55,16 @@ class CompareTest extends ConformanceTest {
     void revisions_and_leases_can_be_compared() {
         long lease = etcd.grant(0, 60).getID();
         long created = put("a", "1");
-        long changed = etcd.put(putting("a", "2").setLease(lease)).getHeader().getRevision();
+        long changed =
+                etcd.put(putRequest("a", "2").setLease(lease)).getHeader().getRevision();
 
-        assertThat(holds(
+        assertThat(evaluateComparisons(
                         compare("a", CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(created),
                         compare("a", CompareTarget.MOD, CompareResult.EQUAL).setModRevision(changed),
                         compare("a", CompareTarget.LEASE, CompareResult.EQUAL).setLease(lease)))
                 .isTrue();
-        assertThat(holds(compare("a", CompareTarget.MOD, CompareResult.LESS).setModRevision(changed)))
+        assertThat(evaluateComparisons(
+                        compare("a", CompareTarget.MOD, CompareResult.LESS).setModRevision(changed)))
                 .isFalse();
     }
 
@@ -69,82 +72,85 @@ class CompareTest extends ConformanceTest {
     void values_are_compared_byte_by_byte() {
         put("a", "b");
 
-        assertThat(holds(compare("a", CompareTarget.VALUE, CompareResult.EQUAL).setValue(utf8("b"))))
+        assertThat(evaluateComparisons(
+                        compare("a", CompareTarget.VALUE, CompareResult.EQUAL).setValue(utf8("b"))))
                 .isTrue();
-        assertThat(holds(
+        assertThat(evaluateComparisons(
                         compare("a", CompareTarget.VALUE, CompareResult.GREATER).setValue(utf8("aaa"))))
                 .isTrue();
-        assertThat(holds(compare("a", CompareTarget.VALUE, CompareResult.LESS).setValue(utf8("b0"))))
+        assertThat(evaluateComparisons(
+                        compare("a", CompareTarget.VALUE, CompareResult.LESS).setValue(utf8("b0"))))
                 .isTrue();
-        assertThat(holds(compare("a", CompareTarget.VALUE, CompareResult.LESS)
+        assertThat(evaluateComparisons(compare("a", CompareTarget.VALUE, CompareResult.LESS)
                         .setValue(ByteString.copyFrom(new byte[] {(byte) 0xff}))))
                 .as("bytes have no sign")
                 .isTrue();
     }
 
     @Test
-    void all_comparisons_must_hold() {
+    void transaction_succeeds_only_if_all_comparisons_are_true() {
         put("a", "1");
         Compare.Builder right =
                 compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(1);
         Compare.Builder wrong =
                 compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(2);
 
-        assertThat(holds(right, right)).isTrue();
-        assertThat(holds(right, wrong)).isFalse();
-        assertThat(holds()).isTrue();
+        assertThat(evaluateComparisons(right, right)).isTrue();
+        assertThat(evaluateComparisons(right, wrong)).isFalse();
+        assertThat(evaluateComparisons()).isTrue();
     }
 
     @Test
-    void a_key_that_is_not_there_has_zeros_and_no_value() {
-        assertThat(holds(
+    void missing_key_compares_as_zero_and_fails_value_comparisons() {
+        assertThat(evaluateComparisons(
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(0),
                         compare("a", CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(0),
                         compare("a", CompareTarget.MOD, CompareResult.LESS).setModRevision(1),
                         compare("a", CompareTarget.LEASE, CompareResult.EQUAL).setLease(0)))
                 .isTrue();
         for (CompareResult result : List.of(CompareResult.EQUAL, CompareResult.NOT_EQUAL, CompareResult.LESS)) {
-            assertThat(holds(compare("a", CompareTarget.VALUE, result).setValue(utf8("1"))))
+            assertThat(evaluateComparisons(
+                            compare("a", CompareTarget.VALUE, result).setValue(utf8("1"))))
                     .as(result.name())
                     .isFalse();
         }
     }
 
     @Test
-    void a_comparison_of_a_range_must_hold_for_each_key() {
+    void comparison_of_a_range_must_hold_for_each_key() {
         put("a", "1");
         put("b", "1");
         put("b", "1");
 
-        assertThat(holds(compare("", CompareTarget.VERSION, CompareResult.GREATER)
-                        .setRangeEnd(end())
+        assertThat(evaluateComparisons(compare("", CompareTarget.VERSION, CompareResult.GREATER)
+                        .setRangeEnd(prefixEnd())
                         .setVersion(0)))
                 .isTrue();
-        assertThat(holds(compare("", CompareTarget.VERSION, CompareResult.EQUAL)
-                        .setRangeEnd(end())
+        assertThat(evaluateComparisons(compare("", CompareTarget.VERSION, CompareResult.EQUAL)
+                        .setRangeEnd(prefixEnd())
                         .setVersion(1)))
                 .isFalse();
     }
 
     @Test
-    void a_range_without_keys_is_compared_as_a_key_that_is_not_there() {
-        assertThat(holds(compare("", CompareTarget.CREATE, CompareResult.EQUAL)
-                        .setRangeEnd(end())
+    void empty_range_compares_like_a_missing_key() {
+        assertThat(evaluateComparisons(compare("", CompareTarget.CREATE, CompareResult.EQUAL)
+                        .setRangeEnd(prefixEnd())
                         .setCreateRevision(0)))
                 .isTrue();
-        assertThat(holds(compare("", CompareTarget.CREATE, CompareResult.GREATER)
-                        .setRangeEnd(end())
+        assertThat(evaluateComparisons(compare("", CompareTarget.CREATE, CompareResult.GREATER)
+                        .setRangeEnd(prefixEnd())
                         .setCreateRevision(0)))
                 .isFalse();
     }
 
     @Test
-    void a_number_that_is_not_given_is_zero() {
+    void omitted_comparison_operand_defaults_to_zero() {
         put("a", "1");
 
-        assertThat(holds(compare("a", CompareTarget.VERSION, CompareResult.GREATER)))
+        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.GREATER)))
                 .isTrue();
-        assertThat(holds(
+        assertThat(evaluateComparisons(
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setModRevision(1)))
                 .as("an operand of another target is ignored")
                 .isFalse();

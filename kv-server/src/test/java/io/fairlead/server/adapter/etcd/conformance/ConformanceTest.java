@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 /** The base class of the conformance tests. It provides the server under test and a unique key prefix for each test. */
 @ParameterizedClass(name = "{0}", autoCloseArguments = false)
 @ArgumentsSource(Endpoints.class)
-@ExtendWith(FailureWithAddress.class)
+@ExtendWith(ServerNameFailureHandler.class)
 abstract class ConformanceTest {
     final Endpoint etcd;
     private final String prefix;
@@ -46,7 +46,7 @@ abstract class ConformanceTest {
      * Skips the test unless the cluster is dedicated to testing. Use it for tests that affect, or are affected by,
      * other clients.
      */
-    final void needsWholeCluster() {
+    final void assumeDedicatedCluster() {
         assumeTrue(etcd.isDisposable(), "requires a dedicated test cluster: -Ddestructive=true");
     }
 
@@ -55,64 +55,64 @@ abstract class ConformanceTest {
     }
 
     /** Returns the exclusive end of the range that contains all keys of this test. */
-    final ByteString end() {
-        return Endpoint.behind(prefix);
+    final ByteString prefixEnd() {
+        return Endpoint.prefixEnd(prefix);
     }
 
     /** Returns the key without this test's prefix. */
-    final String name(KeyValue pair) {
+    final String keyName(KeyValue pair) {
         String key = pair.getKey().toStringUtf8();
         return key.startsWith(prefix) ? key.substring(prefix.length()) : key;
     }
 
-    final List<String> names(List<KeyValue> pairs) {
-        return pairs.stream().map(this::name).toList();
+    final List<String> keyNames(List<KeyValue> pairs) {
+        return pairs.stream().map(this::keyName).toList();
     }
 
     /** Puts a value and returns the revision of the write. */
     final long put(String name, String value) {
-        return etcd.put(putting(name, value)).getHeader().getRevision();
+        return etcd.put(putRequest(name, value)).getHeader().getRevision();
     }
 
-    final PutRequest.Builder putting(String name, String value) {
+    final PutRequest.Builder putRequest(String name, String value) {
         return PutRequest.newBuilder().setKey(key(name)).setValue(utf8(value));
     }
 
-    final DeleteRangeRequest.Builder deleting(String name) {
+    final DeleteRangeRequest.Builder deleteRequest(String name) {
         return DeleteRangeRequest.newBuilder().setKey(key(name));
     }
 
     /** Builds a range request for one key. */
-    final RangeRequest.Builder one(String name) {
+    final RangeRequest.Builder rangeRequest(String name) {
         return RangeRequest.newBuilder().setKey(key(name));
     }
 
     /** Builds a range request for all keys of this test. */
-    final RangeRequest.Builder all() {
-        return one("").setRangeEnd(end());
+    final RangeRequest.Builder allKeysRequest() {
+        return rangeRequest("").setRangeEnd(prefixEnd());
     }
 
     /** Reads the current key-value pair of a key. */
     final KeyValue get(String name) {
-        return etcd.range(one(name)).getKvs(0);
+        return etcd.range(rangeRequest(name)).getKvs(0);
     }
 
     /** Builds a watch request for one key. */
-    final WatchCreateRequest.Builder watching(String name) {
+    final WatchCreateRequest.Builder watchRequest(String name) {
         return WatchCreateRequest.newBuilder().setKey(key(name));
     }
 
     /** Builds a watch request for all keys of this test. */
-    final WatchCreateRequest.Builder watchingAll() {
-        return watching("").setRangeEnd(end());
+    final WatchCreateRequest.Builder watchAllRequest() {
+        return watchRequest("").setRangeEnd(prefixEnd());
     }
 
-    static WatchRequest create(WatchCreateRequest.Builder watcher) {
+    static WatchRequest createWatch(WatchCreateRequest.Builder watcher) {
         return WatchRequest.newBuilder().setCreateRequest(watcher).build();
     }
 
     /** Reads messages until {@code count} events have arrived, and asserts that they contain no additional events. */
-    static List<Event> events(TestMember.Stream<WatchRequest, WatchResponse> stream, int count)
+    static List<Event> awaitEvents(TestMember.Stream<WatchRequest, WatchResponse> stream, int count)
             throws InterruptedException {
         List<Event> events = new ArrayList<>();
         while (events.size() < count) {
@@ -125,7 +125,7 @@ abstract class ConformanceTest {
     /** Waits for a put or delete event on a key after {@code revision}. The event may precede this call. */
     final void awaitChange(String name, EventType type, long revision) throws InterruptedException {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching(name)
+            stream.send(createWatch(watchRequest(name)
                     .setStartRevision(revision + 1)
                     .addFilters(type == EventType.PUT ? FilterType.NODELETE : FilterType.NOPUT)));
             assertThat(stream.next().getCreated()).isTrue();

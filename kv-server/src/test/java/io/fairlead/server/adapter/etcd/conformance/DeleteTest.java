@@ -17,53 +17,57 @@ class DeleteTest extends ConformanceTest {
     }
 
     @Test
-    void one_key_goes_and_its_neighbours_stay() {
+    void deleting_one_key_keeps_adjacent_keys() {
         put("a", "1");
         put("a1", "1");
 
-        DeleteRangeResponse response = etcd.delete(deleting("a"));
+        DeleteRangeResponse response = etcd.delete(deleteRequest("a"));
 
         assertThat(response.getDeleted()).isEqualTo(1);
         assertThat(response.getPrevKvsList()).isEmpty();
-        assertThat(names(etcd.range(all()).getKvsList())).containsExactly("a1");
+        assertThat(keyNames(etcd.range(allKeysRequest()).getKvsList())).containsExactly("a1");
     }
 
     @Test
-    void what_was_deleted_comes_back_in_the_order_of_keys_if_asked_for() {
+    void delete_with_prev_kv_returns_the_deleted_pairs_in_key_order() {
         put("b", "2");
         put("a", "1");
         put("c", "3");
-        List<KeyValue> before = etcd.range(all()).getKvsList();
+        List<KeyValue> before = etcd.range(allKeysRequest()).getKvsList();
 
         DeleteRangeResponse response =
-                etcd.delete(deleting("a").setRangeEnd(key("c")).setPrevKv(true));
+                etcd.delete(deleteRequest("a").setRangeEnd(key("c")).setPrevKv(true));
 
         assertThat(response.getDeleted()).isEqualTo(2);
         assertThat(response.getPrevKvsList()).isEqualTo(before.subList(0, 2));
     }
 
     @Test
-    void a_whole_range_goes_in_one_revision() {
+    void range_is_deleted_in_one_revision() {
         long before = put("a", "1");
         put("b", "1");
 
-        long revision = etcd.delete(deleting("").setRangeEnd(end())).getHeader().getRevision();
+        long revision = etcd.delete(deleteRequest("").setRangeEnd(prefixEnd()))
+                .getHeader()
+                .getRevision();
 
         assertThat(revision).isGreaterThan(before);
-        assertThat(etcd.range(all().setRevision(revision - 1)).getCount()).isEqualTo(2);
-        assertThat(etcd.range(all().setRevision(revision)).getCount()).isZero();
+        assertThat(etcd.range(allKeysRequest().setRevision(revision - 1)).getCount())
+                .isEqualTo(2);
+        assertThat(etcd.range(allKeysRequest().setRevision(revision)).getCount())
+                .isZero();
     }
 
     @Test
-    void nothing_to_delete_is_no_error() {
-        DeleteRangeResponse response = etcd.delete(deleting("a").setPrevKv(true));
+    void deleting_a_missing_key_succeeds() {
+        DeleteRangeResponse response = etcd.delete(deleteRequest("a").setPrevKv(true));
 
         assertThat(response.getDeleted()).isZero();
         assertThat(response.getPrevKvsList()).isEmpty();
     }
 
     @Test
-    void a_deletion_needs_a_key() {
+    void delete_without_a_key_is_rejected() {
         assertFails(
                 () -> etcd.delete(DeleteRangeRequest.newBuilder()),
                 Status.Code.INVALID_ARGUMENT,

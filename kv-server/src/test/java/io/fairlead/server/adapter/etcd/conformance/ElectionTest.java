@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the Election service: campaign, proclaim, observe and resign. */
 class ElectionTest extends ConformanceTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     ElectionTest(Endpoint etcd) {
         super(etcd);
@@ -30,12 +30,12 @@ class ElectionTest extends ConformanceTest {
                 CampaignRequest.newBuilder().setName(key("job")).setLease(lease).setValue(utf8(value)));
     }
 
-    private LeaderRequest.Builder ofJob() {
+    private LeaderRequest.Builder leaderRequest() {
         return LeaderRequest.newBuilder().setName(key("job"));
     }
 
     private LeaderKey elect(long lease, String value) throws Exception {
-        return campaign(lease, value).get(PATIENCE_SECONDS, TimeUnit.SECONDS).getLeader();
+        return campaign(lease, value).get(TIMEOUT_SECONDS, TimeUnit.SECONDS).getLeader();
     }
 
     private void proclaim(LeaderKey leader, String value) {
@@ -43,12 +43,12 @@ class ElectionTest extends ConformanceTest {
     }
 
     @Test
-    void a_leader_knows_its_key() throws Exception {
+    void campaign_returns_the_leader_key() throws Exception {
         long lease = etcd.grant(0, 60).getID();
 
         LeaderKey leader = elect(lease, "one");
 
-        KeyValue seen = etcd.leader(ofJob()).getKv();
+        KeyValue seen = etcd.leader(leaderRequest()).getKv();
         assertThat(leader.getName()).isEqualTo(key("job"));
         assertThat(leader.getKey()).isEqualTo(key("job/" + Long.toHexString(lease)));
         assertThat(leader.getLease()).isEqualTo(lease);
@@ -58,25 +58,25 @@ class ElectionTest extends ConformanceTest {
     }
 
     @Test
-    void a_leader_may_change_what_it_says_and_others_may_not() throws Exception {
+    void only_the_current_leader_can_proclaim() throws Exception {
         LeaderKey leader = elect(etcd.grant(0, 60).getID(), "one");
 
         proclaim(leader, "two");
 
-        assertThat(etcd.leader(ofJob()).getKv().getValue()).isEqualTo(utf8("two"));
+        assertThat(etcd.leader(leaderRequest()).getKv().getValue()).isEqualTo(utf8("two"));
         etcd.resign(ResignRequest.newBuilder().setLeader(leader));
         assertFails(() -> proclaim(leader, "three"), Status.Code.UNKNOWN, "election: not leader");
-        assertFails(() -> etcd.leader(ofJob()), Status.Code.UNKNOWN, "election: no leader");
+        assertFails(() -> etcd.leader(leaderRequest()), Status.Code.UNKNOWN, "election: no leader");
     }
 
     @Test
-    void who_observes_hears_each_leader() throws Exception {
+    void observer_receives_every_leader_and_value_change() throws Exception {
         long second = etcd.grant(0, 60).getID();
         LeaderKey leader = elect(etcd.grant(0, 60).getID(), "one");
         ListenableFuture<CampaignResponse> next = campaign(second, "two");
         awaitChange("job/" + Long.toHexString(second), EventType.PUT, leader.getRev());
         try (var observed = etcd.observe()) {
-            observed.send(ofJob().build());
+            observed.send(leaderRequest().build());
             observed.halfClose();
             assertThat(observed.next().getKv().getValue()).isEqualTo(utf8("one"));
 
@@ -86,12 +86,12 @@ class ElectionTest extends ConformanceTest {
             etcd.resign(ResignRequest.newBuilder().setLeader(leader));
             assertThat(observed.next().getKv().getValue()).isEqualTo(utf8("two"));
         }
-        assertThat(next.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getLeader().getLease())
+        assertThat(next.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).getLeader().getLease())
                 .isEqualTo(second);
     }
 
     @Test
-    void who_resigns_or_speaks_says_who_it_is() {
+    void resign_and_proclaim_require_the_leader_key() {
         String reason = "\"leader\" field must be provided";
 
         assertFails(() -> etcd.resign(ResignRequest.newBuilder()), Status.Code.UNKNOWN, reason);
@@ -99,18 +99,18 @@ class ElectionTest extends ConformanceTest {
     }
 
     @Test
-    void who_stands_again_with_the_same_lease_says_something_else() throws Exception {
+    void repeated_campaign_with_the_same_lease_updates_the_value() throws Exception {
         long lease = etcd.grant(0, 60).getID();
         LeaderKey first = elect(lease, "one");
 
         LeaderKey again = elect(lease, "two");
 
         assertThat(again).isEqualTo(first);
-        assertThat(etcd.leader(ofJob()).getKv().getValue()).isEqualTo(utf8("two"));
+        assertThat(etcd.leader(leaderRequest()).getKv().getValue()).isEqualTo(utf8("two"));
     }
 
     @Test
-    void who_does_not_lead_any_more_may_resign() throws Exception {
+    void resigning_twice_succeeds() throws Exception {
         LeaderKey leader = elect(etcd.grant(0, 60).getID(), "one");
         ResignRequest.Builder request = ResignRequest.newBuilder().setLeader(leader);
         etcd.resign(request);

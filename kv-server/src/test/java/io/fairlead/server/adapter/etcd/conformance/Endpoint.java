@@ -46,7 +46,7 @@ import io.fairlead.kv.proto.UnlockRequest;
 import io.fairlead.kv.proto.UnlockResponse;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.proto.WatchResponse;
-import io.fairlead.server.Calls;
+import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.TestMember;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -60,14 +60,14 @@ final class Endpoint implements AutoCloseable {
     /** The prefix of all test keys. It is followed by a unique ID of the run and the number of the test. */
     private static final String ROOT = "fairlead-conformance/";
 
-    private final String run = ROOT + UUID.randomUUID() + "/";
+    private final String runPrefix = ROOT + UUID.randomUUID() + "/";
     private final List<Long> leases = new ArrayList<>();
     private final String name;
     private final String address;
     private final boolean isDisposable;
-    private final Calls calls;
-    private final Release release;
-    private Endpoint neighbour = this;
+    private final GrpcTestClient calls;
+    private final EtcdVersion release;
+    private Endpoint otherMember = this;
     private int tests;
 
     /**
@@ -77,9 +77,9 @@ final class Endpoint implements AutoCloseable {
         this.name = name;
         this.address = address;
         this.isDisposable = isDisposable;
-        calls = new Calls(address);
+        calls = new GrpcTestClient(address);
         try {
-            release = Release.parse(status().getVersion());
+            release = EtcdVersion.parse(status().getVersion());
         } catch (StatusRuntimeException e) {
             calls.close();
             throw e;
@@ -94,27 +94,27 @@ final class Endpoint implements AutoCloseable {
         return isDisposable;
     }
 
-    Release release() {
+    EtcdVersion serverVersion() {
         return release;
     }
 
-    Calls calls() {
+    GrpcTestClient grpcClient() {
         return calls;
     }
 
     /** Returns another member of the same cluster if one was configured, and otherwise this member. */
-    Endpoint neighbour() {
-        return neighbour;
+    Endpoint otherMember() {
+        return otherMember;
     }
 
     /** Selects the next endpoint in the list that belongs to the same cluster as this one. */
-    void meet(List<Endpoint> all) {
+    void selectOtherMember(List<Endpoint> all) {
         long cluster = status().getHeader().getClusterId();
-        int own = all.indexOf(this);
-        for (int i = 1; neighbour == this && i < all.size(); i++) {
-            Endpoint other = all.get((own + i) % all.size());
+        int ownIndex = all.indexOf(this);
+        for (int i = 1; otherMember == this && i < all.size(); i++) {
+            Endpoint other = all.get((ownIndex + i) % all.size());
             if (other.status().getHeader().getClusterId() == cluster) {
-                neighbour = other;
+                otherMember = other;
             }
         }
     }
@@ -122,11 +122,11 @@ final class Endpoint implements AutoCloseable {
     /** Returns a new key prefix for the next test. */
     String nextPrefix() {
         tests++;
-        return run + tests + "/";
+        return runPrefix + tests + "/";
     }
 
     /** Returns the exclusive range end for all keys with the given prefix, which must end with a slash. */
-    static ByteString behind(String prefix) {
+    static ByteString prefixEnd(String prefix) {
         return TestMember.utf8(prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1));
     }
 
@@ -230,7 +230,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     ListenableFuture<LockResponse> lock(LockRequest.Builder request) {
-        return calls.begin("v3lockpb.Lock/Lock", request.build(), LockResponse.getDefaultInstance());
+        return calls.callAsync("v3lockpb.Lock/Lock", request.build(), LockResponse.getDefaultInstance());
     }
 
     UnlockResponse unlock(UnlockRequest.Builder request) {
@@ -238,7 +238,8 @@ final class Endpoint implements AutoCloseable {
     }
 
     ListenableFuture<CampaignResponse> campaign(CampaignRequest.Builder request) {
-        return calls.begin("v3electionpb.Election/Campaign", request.build(), CampaignResponse.getDefaultInstance());
+        return calls.callAsync(
+                "v3electionpb.Election/Campaign", request.build(), CampaignResponse.getDefaultInstance());
     }
 
     ProclaimResponse proclaim(ProclaimRequest.Builder request) {
@@ -261,11 +262,11 @@ final class Endpoint implements AutoCloseable {
     }
 
     void revokeGrantedLeases() {
-        leases.forEach(this::revokeIfThere);
+        leases.forEach(this::revokeIfExists);
         leases.clear();
     }
 
-    private void revokeIfThere(long lease) {
+    private void revokeIfExists(long lease) {
         try {
             revoke(lease);
         } catch (StatusRuntimeException e) {
@@ -277,7 +278,9 @@ final class Endpoint implements AutoCloseable {
 
     @Override
     public void close() {
-        delete(DeleteRangeRequest.newBuilder().setKey(TestMember.utf8(run)).setRangeEnd(behind(run)));
+        delete(DeleteRangeRequest.newBuilder()
+                .setKey(TestMember.utf8(runPrefix))
+                .setRangeEnd(prefixEnd(runPrefix)));
         revokeGrantedLeases();
         calls.close();
     }

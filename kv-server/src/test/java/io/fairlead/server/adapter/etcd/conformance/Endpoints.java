@@ -26,7 +26,7 @@ import org.opentest4j.TestAbortedException;
  * etcd if one is installed. All test classes share these servers.
  */
 final class Endpoints implements ArgumentsProvider {
-    private static final String GIVEN = System.getProperty("endpoints", "");
+    private static final String CONFIGURED_ENDPOINTS = System.getProperty("endpoints", "");
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^/]+:\\d+");
 
     @Override
@@ -35,39 +35,39 @@ final class Endpoints implements ArgumentsProvider {
                 .getStore(
                         ExtensionContext.StoreScope.LAUNCHER_SESSION,
                         ExtensionContext.Namespace.create(Endpoints.class))
-                .computeIfAbsent(Opened.class)
+                .computeIfAbsent(SharedServers.class)
                 .endpoints()
                 .stream()
                 .map(Arguments::of);
     }
 
     /** The shared servers and connections, which are closed after the last test class. */
-    static final class Opened implements AutoCloseable {
+    static final class SharedServers implements AutoCloseable {
         private final Deque<Closeable> toClose = new ArrayDeque<>();
         private final List<Endpoint> endpoints = new ArrayList<>();
-        private @Nullable AssertionError complaint;
+        private @Nullable AssertionError connectionError;
 
-        Opened() throws Exception {
-            if (GIVEN.isEmpty()) {
+        SharedServers() throws Exception {
+            if (CONFIGURED_ENDPOINTS.isEmpty()) {
                 startServers();
                 return;
             }
-            for (String address : GIVEN.split(",", -1)) {
+            for (String address : CONFIGURED_ENDPOINTS.split(",", -1)) {
                 connect(address.replaceFirst("^http://", ""));
             }
-            endpoints.forEach(endpoint -> endpoint.meet(endpoints));
+            endpoints.forEach(endpoint -> endpoint.selectOtherMember(endpoints));
         }
 
         private void connect(String address) {
             if (!HOST_AND_PORT.matcher(address).matches()) {
-                complaint = new AssertionError("expected host:port without TLS, but got: " + address);
+                connectionError = new AssertionError("expected host:port without TLS, but got: " + address);
                 return;
             }
             try {
                 add(address, address, Boolean.getBoolean("destructive"));
             } catch (StatusRuntimeException e) {
                 Throwable reason = e.getCause() == null ? e : e.getCause();
-                complaint = new AssertionError("cannot connect to " + address + ": " + reason.getMessage(), e);
+                connectionError = new AssertionError("cannot connect to " + address + ": " + reason.getMessage(), e);
             }
         }
 
@@ -78,7 +78,7 @@ final class Endpoints implements ArgumentsProvider {
             add("local Fairlead", "127.0.0.1:" + member.port(), true);
             if (EtcdProcess.isInstalled()) {
                 Path directory = Files.createTempDirectory("etcd");
-                toClose.push(() -> TestMember.delete(directory));
+                toClose.push(() -> TestMember.deleteRecursively(directory));
                 EtcdProcess etcd = new EtcdProcess(directory.resolve("data"));
                 toClose.push(etcd::close);
                 add("local etcd", etcd.address(), true);
@@ -96,9 +96,9 @@ final class Endpoints implements ArgumentsProvider {
          * skipped.
          */
         List<Endpoint> endpoints() {
-            AssertionError first = complaint;
+            AssertionError first = connectionError;
             if (first != null) {
-                complaint = null;
+                connectionError = null;
                 endpoints.clear();
                 throw first;
             }

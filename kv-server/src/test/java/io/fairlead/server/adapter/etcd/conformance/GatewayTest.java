@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the etcd API through the JSON gateway. */
 class GatewayTest extends ConformanceTest {
-    private final Web web;
+    private final SimpleHttpClient web;
 
     GatewayTest(Endpoint etcd) {
         super(etcd);
-        web = new Web(etcd.address());
+        web = new SimpleHttpClient(etcd.address());
     }
 
     /** Builds a JSON object from alternating field names and values. */
@@ -31,8 +31,8 @@ class GatewayTest extends ConformanceTest {
             Object value = fields[i + 1];
             if (value instanceof Number number) {
                 object.addProperty(name, number);
-            } else if (value instanceof Boolean truth) {
-                object.addProperty(name, truth);
+            } else if (value instanceof Boolean flag) {
+                object.addProperty(name, flag);
             } else {
                 object.addProperty(name, value.toString());
             }
@@ -44,19 +44,19 @@ class GatewayTest extends ConformanceTest {
         return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 
-    private JsonObject ask(String path, String request) throws IOException {
-        Web.Answer answer = web.post(path, request);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.type()).isEqualTo("application/json");
-        return answer.json();
+    private JsonObject postJson(String path, String request) throws IOException {
+        SimpleHttpClient.Response response = web.post(path, request);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.type()).isEqualTo("application/json");
+        return response.json();
     }
 
     @Test
-    void keys_are_base64_and_long_numbers_are_texts() throws Exception {
-        JsonObject put = ask("/v3/kv/put", json("key", base64(key("a")), "value", base64(utf8("1"))));
+    void keys_are_encoded_as_base64_and_int64_as_strings() throws Exception {
+        JsonObject put = postJson("/v3/kv/put", json("key", base64(key("a")), "value", base64(utf8("1"))));
         KeyValue written = get("a");
 
-        JsonObject range = ask("/v3/kv/range", json("key", base64(key("a"))));
+        JsonObject range = postJson("/v3/kv/range", json("key", base64(key("a"))));
 
         JsonObject pair = range.getAsJsonArray("kvs").get(0).getAsJsonObject();
         assertThat(put.getAsJsonObject("header").get("revision").toString())
@@ -69,48 +69,48 @@ class GatewayTest extends ConformanceTest {
     }
 
     @Test
-    void what_is_zero_or_empty_is_left_out() throws Exception {
-        JsonObject answer = ask("/v3/kv/range", json("key", base64(key("a"))));
+    void zero_and_empty_fields_are_omitted() throws Exception {
+        JsonObject response = postJson("/v3/kv/range", json("key", base64(key("a"))));
 
-        assertThat(answer.keySet()).containsExactly("header");
-        assertThat(answer.getAsJsonObject("header").keySet())
+        assertThat(response.keySet()).containsExactly("header");
+        assertThat(response.getAsJsonObject("header").keySet())
                 .containsExactly("cluster_id", "member_id", "revision", "raft_term");
     }
 
     @Test
-    void fields_have_two_names_and_numbers_may_be_texts() throws Exception {
+    void snake_case_and_camel_case_fields_and_quoted_numbers_are_accepted() throws Exception {
         put("a", "1");
         put("b", "1");
 
         for (String request : List.of(
-                json("key", base64(key("")), "range_end", base64(end()), "limit", 1, "keys_only", true),
-                json("key", base64(key("")), "rangeEnd", base64(end()), "limit", "1", "keysOnly", true),
+                json("key", base64(key("")), "range_end", base64(prefixEnd()), "limit", 1, "keys_only", true),
+                json("key", base64(key("")), "rangeEnd", base64(prefixEnd()), "limit", "1", "keysOnly", true),
                 json(
                         "key",
                         base64(key("")),
                         "range_end",
-                        base64(end()),
+                        base64(prefixEnd()),
                         "limit",
                         1,
                         "keys_only",
                         true,
                         "no",
                         "such"))) {
-            JsonObject answer = ask("/v3/kv/range", request);
+            JsonObject response = postJson("/v3/kv/range", request);
 
-            assertThat(answer.getAsJsonArray("kvs")).as(request).hasSize(1);
-            assertThat(answer.get("more").getAsBoolean()).isTrue();
+            assertThat(response.getAsJsonArray("kvs")).as(request).hasSize(1);
+            assertThat(response.get("more").getAsBoolean()).isTrue();
         }
     }
 
     @Test
-    void a_transaction_names_its_operations() throws Exception {
+    void json_transaction_executes_and_returns_typed_responses() throws Exception {
         String compare = json("key", base64(key("a")), "target", "VERSION", "result", "EQUAL", "version", "0");
         String put = "{\"request_put\":" + json("key", base64(key("a")), "value", base64(utf8("1"))) + "}";
         String request = "{\"compare\":[" + compare + "],\"success\":[" + put + "]}";
 
-        JsonObject first = ask("/v3/kv/txn", request);
-        JsonObject second = ask("/v3/kv/txn", request);
+        JsonObject first = postJson("/v3/kv/txn", request);
+        JsonObject second = postJson("/v3/kv/txn", request);
 
         assertThat(first.get("succeeded").getAsBoolean()).isTrue();
         assertThat(first.getAsJsonArray("responses").get(0).getAsJsonObject().keySet())
@@ -119,59 +119,60 @@ class GatewayTest extends ConformanceTest {
     }
 
     @Test
-    void an_error_has_a_code_and_a_message() throws Exception {
-        assertRefused("/v3/kv/range", "{}", 400, 3, "etcdserver: key is not provided");
-        assertRefused("/v3/lease/revoke", json("ID", "4711"), 404, 5, "etcdserver: requested lease not found");
+    void error_has_a_code_and_a_message() throws Exception {
+        assertRejected("/v3/kv/range", "{}", 400, 3, "etcdserver: key is not provided");
+        assertRejected("/v3/lease/revoke", json("ID", "4711"), 404, 5, "etcdserver: requested lease not found");
         long tooLong = 9_000_000_001L;
-        assertRefused("/v3/lease/grant", json("TTL", tooLong), 400, 11, "etcdserver: too large lease TTL");
+        assertRejected("/v3/lease/grant", json("TTL", tooLong), 400, 11, "etcdserver: too large lease TTL");
     }
 
-    private void assertRefused(String path, String request, int status, int code, String message) throws IOException {
-        Web.Answer answer = web.post(path, request);
+    private void assertRejected(String path, String request, int status, int code, String message) throws IOException {
+        SimpleHttpClient.Response response = web.post(path, request);
 
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.json().get("code").getAsInt()).isEqualTo(code);
-        assertThat(answer.json().get("message").getAsString()).isEqualTo(message);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.json().get("code").getAsInt()).isEqualTo(code);
+        assertThat(response.json().get("message").getAsString()).isEqualTo(message);
     }
 
     @Test
-    void a_lease_is_renewed_by_one_line() throws Exception {
+    void json_keep_alive_renews_a_lease() throws Exception {
         long lease = etcd.grant(0, 60).getID();
 
-        JsonObject answer = ask("/v3/lease/keepalive", json("ID", Long.toString(lease)));
+        JsonObject response = postJson("/v3/lease/keepalive", json("ID", Long.toString(lease)));
 
-        JsonObject result = answer.getAsJsonObject("result");
+        JsonObject result = response.getAsJsonObject("result");
         assertThat(result.get("ID").toString()).isEqualTo("\"" + lease + "\"");
         assertThat(result.get("TTL").toString()).isEqualTo("\"60\"");
     }
 
     @Test
-    void a_watcher_reads_a_line_for_each_message() throws Exception {
+    void json_watch_sends_one_line_per_message() throws Exception {
         String request = "{\"create_request\":" + json("key", base64(key("a"))) + "}";
         try (BufferedReader lines = web.postForLines("/v3/watch", request)) {
-            assertThat(result(lines).get("created").getAsBoolean()).isTrue();
+            assertThat(readResultLine(lines).get("created").getAsBoolean()).isTrue();
 
             put("a", "1");
-            JsonObject event = result(lines).getAsJsonArray("events").get(0).getAsJsonObject();
+            JsonObject event =
+                    readResultLine(lines).getAsJsonArray("events").get(0).getAsJsonObject();
             assertThat(event.has("type")).as("a put is the default").isFalse();
             assertThat(event.getAsJsonObject("kv").get("key").getAsString()).isEqualTo(base64(key("a")));
 
-            etcd.delete(deleting("a"));
-            event = result(lines).getAsJsonArray("events").get(0).getAsJsonObject();
+            etcd.delete(deleteRequest("a"));
+            event = readResultLine(lines).getAsJsonArray("events").get(0).getAsJsonObject();
             assertThat(event.get("type").getAsString()).isEqualTo("DELETE");
         }
     }
 
-    private static JsonObject result(BufferedReader lines) throws IOException {
+    private static JsonObject readResultLine(BufferedReader lines) throws IOException {
         return JsonParser.parseString(lines.readLine()).getAsJsonObject().getAsJsonObject("result");
     }
 
     @Test
-    void the_names_of_fields_are_those_of_the_protocol() throws Exception {
-        JsonObject status = ask("/v3/maintenance/status", "{}");
+    void json_field_names_match_the_protobuf_definitions() throws Exception {
+        JsonObject status = postJson("/v3/maintenance/status", "{}");
 
         assertThat(status.keySet()).contains("header", "version", "dbSize", "leader", "raftIndex", "raftTerm");
-        assertThat(ask("/v3/cluster/member/list", "{}")
+        assertThat(postJson("/v3/cluster/member/list", "{}")
                         .getAsJsonArray("members")
                         .get(0)
                         .getAsJsonObject()
@@ -180,14 +181,15 @@ class GatewayTest extends ConformanceTest {
     }
 
     @Test
-    void the_gateway_is_only_posted_to() throws Exception {
-        assertThat(web.get("/v3/kv/range").status()).isEqualTo(etcd.release().has("3.6.0") ? 501 : 405);
+    void gateway_rejects_get_requests_and_unknown_paths() throws Exception {
+        assertThat(web.get("/v3/kv/range").status())
+                .isEqualTo(etcd.serverVersion().isAtLeast("3.6.0") ? 501 : 405);
         assertThat(web.post("/v3/no/such", "{}").status()).isEqualTo(404);
     }
 
     @Test
-    void base64_may_lack_its_padding_or_be_fit_for_addresses() throws Exception {
-        assumeTrue(etcd.release().has("3.6.0"), "older etcd versions accept only standard base64");
+    void unpadded_and_url_safe_base64_are_accepted() throws Exception {
+        assumeTrue(etcd.serverVersion().isAtLeast("3.6.0"), "older etcd versions accept only standard base64");
         ByteString key = key("~~~?");
         put("~~~?", "1");
         byte[] bytes = key.toByteArray();
@@ -197,33 +199,36 @@ class GatewayTest extends ConformanceTest {
                 Base64.getUrlEncoder(),
                 Base64.getUrlEncoder().withoutPadding())) {
             String encoded = encoder.encodeToString(bytes);
-            assertThat(ask("/v3/kv/range", json("key", encoded)).get("count").getAsString())
+            assertThat(postJson("/v3/kv/range", json("key", encoded))
+                            .get("count")
+                            .getAsString())
                     .as(encoded)
                     .isEqualTo("1");
         }
     }
 
     @Test
-    void leases_have_long_numbers() throws Exception {
-        JsonObject granted = ask("/v3/lease/grant", json("TTL", "60"));
+    void lease_ttls_are_encoded_as_strings() throws Exception {
+        JsonObject granted = postJson("/v3/lease/grant", json("TTL", "60"));
         String id = granted.get("ID").getAsString();
 
         assertThat(granted.get("TTL").toString()).isEqualTo("\"60\"");
         for (String path : List.of("/v3/lease/timetolive", "/v3/kv/lease/timetolive")) {
-            assertThat(ask(path, json("ID", id)).get("grantedTTL").toString()).isEqualTo("\"60\"");
+            assertThat(postJson(path, json("ID", id)).get("grantedTTL").toString())
+                    .isEqualTo("\"60\"");
         }
-        assertThat(ask("/v3/lease/revoke", json("ID", id)).keySet()).containsExactly("header");
-        assertThat(ask("/v3/lease/timetolive", json("ID", id)).get("TTL").toString())
+        assertThat(postJson("/v3/lease/revoke", json("ID", id)).keySet()).containsExactly("header");
+        assertThat(postJson("/v3/lease/timetolive", json("ID", id)).get("TTL").toString())
                 .isEqualTo("\"-1\"");
     }
 
     @Test
-    void what_cannot_be_read_is_refused() throws Exception {
+    void malformed_json_request_is_rejected() throws Exception {
         for (String request : List.of("{\"key\":", "{\"key\":7}", "{\"key\":\"*\"}", "[]")) {
-            Web.Answer answer = web.post("/v3/kv/range", request);
+            SimpleHttpClient.Response response = web.post("/v3/kv/range", request);
 
-            assertThat(answer.status()).as(request).isEqualTo(400);
-            assertThat(answer.json().get("code").getAsInt()).isEqualTo(3);
+            assertThat(response.status()).as(request).isEqualTo(400);
+            assertThat(response.json().get("code").getAsInt()).isEqualTo(3);
         }
     }
 }

@@ -15,7 +15,7 @@ class HeadersTest extends ConformanceTest {
     }
 
     @Test
-    void answers_name_the_member_its_cluster_and_its_term() throws Exception {
+    void response_headers_contain_member_id_cluster_id_and_term() throws Exception {
         long revision = put("a", "1");
         ResponseHeader header = etcd.status().getHeader();
         assertThat(header.getClusterId()).isNotZero();
@@ -24,9 +24,9 @@ class HeadersTest extends ConformanceTest {
         LeaseGrantResponse lease = etcd.grant(0, 60);
 
         assertThat(List.of(
-                        etcd.range(all()).getHeader(),
-                        etcd.put(putting("a", "1")).getHeader(),
-                        etcd.delete(deleting("b")).getHeader(),
+                        etcd.range(allKeysRequest()).getHeader(),
+                        etcd.put(putRequest("a", "1")).getHeader(),
+                        etcd.delete(deleteRequest("b")).getHeader(),
                         etcd.txn(TxnRequest.newBuilder()).getHeader(),
                         lease.getHeader(),
                         etcd.timeToLive(lease.getID()).getHeader(),
@@ -41,7 +41,7 @@ class HeadersTest extends ConformanceTest {
     }
 
     @Test
-    void answers_about_members_have_no_revision() {
+    void member_list_header_has_no_revision() {
         ResponseHeader header = etcd.members().getHeader();
 
         assertThat(header.getClusterId()).isEqualTo(etcd.status().getHeader().getClusterId());

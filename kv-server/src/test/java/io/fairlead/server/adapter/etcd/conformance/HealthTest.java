@@ -16,7 +16,7 @@ class HealthTest extends ConformanceTest {
     }
 
     private HealthCheckResponse check(String service) {
-        return etcd.calls()
+        return etcd.grpcClient()
                 .call(
                         "grpc.health.v1.Health/Check",
                         HealthCheckRequest.newBuilder().setService(service).build(),
@@ -24,17 +24,17 @@ class HealthTest extends ConformanceTest {
     }
 
     @Test
-    void a_server_that_is_well_serves() {
+    void healthy_server_reports_serving() {
         assertThat(check("").getStatus()).isEqualTo(ServingStatus.SERVING);
     }
 
     @Test
-    void a_service_that_there_is_not_is_not_found() {
+    void health_check_of_an_unknown_service_returns_not_found() {
         assertFails(() -> check("nobody"), Status.Code.NOT_FOUND, "unknown service");
     }
 
     @Test
-    void a_method_that_there_is_not_is_named() {
+    void unknown_method_returns_unimplemented_with_its_name() {
         assertFails(
                 () -> call("etcdserverpb.KV/Juggle"),
                 Status.Code.UNIMPLEMENTED,
@@ -43,6 +43,7 @@ class HealthTest extends ConformanceTest {
     }
 
     private void call(String method) {
-        etcd.calls().call(method, HealthCheckRequest.getDefaultInstance(), HealthCheckResponse.getDefaultInstance());
+        etcd.grpcClient()
+                .call(method, HealthCheckRequest.getDefaultInstance(), HealthCheckResponse.getDefaultInstance());
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class InstalledEtcdTest {
     @Test
-    void the_same_tests_run_against_an_etcd() throws Exception {
+    void etcd_is_installed_for_the_conformance_tests() throws Exception {
         assumeTrue(EtcdProcess.isInstalled(), "no etcd is installed: apt-get install etcd-server etcd-client");
     }
 }

@@ -13,37 +13,37 @@ class KeepAliveTest extends ConformanceTest {
         super(etcd);
     }
 
-    private static LeaseKeepAliveRequest renewal(long lease) {
+    private static LeaseKeepAliveRequest keepAliveRequest(long lease) {
         return LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     }
 
     @Test
-    void renewals_are_answered_one_by_one_and_what_is_not_there_has_no_time() throws Exception {
+    void keep_alive_responds_in_order_and_returns_zero_for_a_revoked_lease() throws Exception {
         long first = etcd.grant(0, 100).getID();
-        long gone = etcd.grant(0, 100).getID();
+        long revoked = etcd.grant(0, 100).getID();
         long second = etcd.grant(0, 200).getID();
-        etcd.revoke(gone);
+        etcd.revoke(revoked);
         try (var stream = etcd.keepAlive()) {
-            for (long lease : new long[] {first, gone, second}) {
-                stream.send(renewal(lease));
+            for (long lease : new long[] {first, revoked, second}) {
+                stream.send(keepAliveRequest(lease));
             }
 
-            assertAnswer(stream.next(), first, 100);
-            assertAnswer(stream.next(), gone, 0);
-            assertAnswer(stream.next(), second, 200);
+            assertRenewalResponse(stream.next(), first, 100);
+            assertRenewalResponse(stream.next(), revoked, 0);
+            assertRenewalResponse(stream.next(), second, 200);
         }
     }
 
-    private static void assertAnswer(LeaseKeepAliveResponse answer, long lease, long ttl) {
-        assertThat(answer.getID()).isEqualTo(lease);
-        assertThat(answer.getTTL()).isEqualTo(ttl);
-        assertThat(answer.getHeader().getRevision()).isPositive();
+    private static void assertRenewalResponse(LeaseKeepAliveResponse response, long lease, long ttl) {
+        assertThat(response.getID()).isEqualTo(lease);
+        assertThat(response.getTTL()).isEqualTo(ttl);
+        assertThat(response.getHeader().getRevision()).isPositive();
     }
 
     @Test
-    void who_has_nothing_more_to_renew_ends_the_stream_well() throws Exception {
+    void half_closing_a_keep_alive_stream_ends_it_with_status_ok() throws Exception {
         try (var stream = etcd.keepAlive()) {
-            stream.send(renewal(etcd.grant(0, 60).getID()));
+            stream.send(keepAliveRequest(etcd.grant(0, 60).getID()));
             stream.next();
 
             stream.halfClose();

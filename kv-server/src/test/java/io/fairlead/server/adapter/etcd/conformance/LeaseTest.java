@@ -24,17 +24,17 @@ class LeaseTest extends ConformanceTest {
     }
 
     /** Returns a random lease ID, which is very unlikely to be in use. */
-    private static long anId() {
+    private static long randomLeaseId() {
         return UUID.randomUUID().getMostSignificantBits() >>> 1;
     }
 
-    private void putLeased(String name, long lease) {
-        etcd.put(putting(name, "1").setLease(lease));
+    private void putWithLease(String name, long lease) {
+        etcd.put(putRequest(name, "1").setLease(lease));
     }
 
     @Test
-    void a_lease_has_the_id_that_was_asked_for() {
-        long id = anId();
+    void grant_uses_the_requested_id() {
+        long id = randomLeaseId();
 
         LeaseGrantResponse granted = etcd.grant(id, 60);
 
@@ -45,7 +45,7 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
-    void a_lease_without_an_id_is_given_one() {
+    void grant_without_an_id_generates_one() {
         long first = etcd.grant(0, 60).getID();
         long second = etcd.grant(0, 60).getID();
 
@@ -55,7 +55,7 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
-    void a_short_lease_is_made_long_enough_for_an_election() {
+    void short_ttl_is_raised_to_the_minimum() {
         assertThat(etcd.grant(0, 1).getTTL()).isGreaterThan(1);
         assertThat(etcd.grant(0, 0).getTTL())
                 .isEqualTo(etcd.grant(0, -1).getTTL())
@@ -63,7 +63,7 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
-    void no_lease_is_for_ever() {
+    void ttl_above_the_maximum_is_rejected() {
         LeaseGrantResponse longest = etcd.grant(0, MAX_TTL);
         etcd.revoke(longest.getID());
 
@@ -72,10 +72,10 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
-    void a_lease_knows_its_time_and_its_keys() {
+    void time_to_live_returns_the_ttl_and_attached_keys() {
         long lease = etcd.grant(0, 60).getID();
-        putLeased("b", lease);
-        putLeased("a", lease);
+        putWithLease("b", lease);
+        putWithLease("a", lease);
 
         LeaseTimeToLiveResponse response = etcd.timeToLive(lease);
 
@@ -86,8 +86,8 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
-    void a_lease_that_is_not_there_has_no_time() {
-        LeaseTimeToLiveResponse response = etcd.timeToLive(anId());
+    void time_to_live_of_an_unknown_lease_is_minus_one() {
+        LeaseTimeToLiveResponse response = etcd.timeToLive(randomLeaseId());
 
         assertThat(response.getTTL()).isEqualTo(-1);
         assertThat(response.getGrantedTTL()).isZero();
@@ -95,55 +95,59 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
-    void a_revoked_lease_takes_its_keys_along_in_one_revision() {
+    void revoke_deletes_attached_keys_in_one_revision() {
         long lease = etcd.grant(0, 60).getID();
-        putLeased("a", lease);
-        putLeased("b", lease);
+        putWithLease("a", lease);
+        putWithLease("b", lease);
         put("c", "1");
 
         long revision = etcd.revoke(lease).getHeader().getRevision();
 
-        assertThat(names(etcd.range(all()).getKvsList())).containsExactly("c");
-        assertThat(names(etcd.range(all().setRevision(revision - 1)).getKvsList()))
+        assertThat(keyNames(etcd.range(allKeysRequest()).getKvsList())).containsExactly("c");
+        assertThat(keyNames(
+                        etcd.range(allKeysRequest().setRevision(revision - 1)).getKvsList()))
                 .containsExactly("a", "b", "c");
         assertThat(etcd.timeToLive(lease).getTTL()).isEqualTo(-1);
     }
 
     @Test
-    void what_is_not_there_cannot_be_revoked() {
+    void revoking_an_unknown_lease_is_rejected() {
         long lease = etcd.grant(0, 60).getID();
         etcd.revoke(lease);
 
-        for (long gone : new long[] {lease, anId(), 0}) {
-            assertFails(() -> etcd.revoke(gone), Status.Code.NOT_FOUND, "etcdserver: requested lease not found");
+        for (long unknown : new long[] {lease, randomLeaseId(), 0}) {
+            assertFails(() -> etcd.revoke(unknown), Status.Code.NOT_FOUND, "etcdserver: requested lease not found");
         }
     }
 
     @Test
-    void a_key_hangs_on_the_lease_of_its_last_put() {
+    void key_is_attached_to_the_lease_of_its_last_put() {
         long first = etcd.grant(0, 60).getID();
         long second = etcd.grant(0, 60).getID();
-        putLeased("a", first);
-        putLeased("b", first);
-        putLeased("a", second);
-        putLeased("b", 0);
+        putWithLease("a", first);
+        putWithLease("b", first);
+        putWithLease("a", second);
+        putWithLease("b", 0);
 
         assertThat(etcd.timeToLive(first).getKeysList()).isEmpty();
         assertThat(etcd.timeToLive(second).getKeysList()).containsExactly(key("a"));
 
         etcd.revoke(first);
 
-        assertThat(names(etcd.range(all()).getKvsList())).containsExactly("a", "b");
+        assertThat(keyNames(etcd.range(allKeysRequest()).getKvsList())).containsExactly("a", "b");
     }
 
     @Test
-    void a_put_names_a_lease_that_there_is() {
-        assertFails(() -> putLeased("a", anId()), Status.Code.NOT_FOUND, "etcdserver: requested lease not found");
-        assertThat(etcd.range(all()).getCount()).isZero();
+    void put_with_an_unknown_lease_is_rejected() {
+        assertFails(
+                () -> putWithLease("a", randomLeaseId()),
+                Status.Code.NOT_FOUND,
+                "etcdserver: requested lease not found");
+        assertThat(etcd.range(allKeysRequest()).getCount()).isZero();
     }
 
     @Test
-    void a_lease_that_nobody_renews_takes_its_keys_along() throws Exception {
+    void unrenewed_lease_expires_and_its_keys_are_deleted() throws Exception {
         long before = put("a", "0");
         // Retry, because the lease can expire before the put on a slow machine.
         long lease = Awaitility.await()
@@ -152,7 +156,7 @@ class LeaseTest extends ConformanceTest {
                 .until(
                         () -> {
                             long id = etcd.grant(0, 1).getID();
-                            putLeased("a", id);
+                            putWithLease("a", id);
                             return id;
                         },
                         id -> id != 0);
@@ -163,21 +167,21 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
-    void keys_of_a_lease_go_in_their_order_and_a_watcher_is_told_of_each() throws Exception {
+    void revoke_produces_delete_events_in_key_order() throws Exception {
         long lease = etcd.grant(0, 60).getID();
         for (String name : List.of("c", "a", "b")) {
-            putLeased(name, lease);
+            putWithLease(name, lease);
         }
         try (var stream = etcd.watch()) {
-            stream.send(create(watchingAll()));
+            stream.send(createWatch(watchAllRequest()));
             stream.next();
 
             long revision = etcd.revoke(lease).getHeader().getRevision();
 
-            WatchResponse told = stream.next();
-            assertThat(told.getHeader().getRevision()).isEqualTo(revision);
-            assertThat(told.getEventsList())
-                    .extracting(event -> event.getType() + " " + name(event.getKv()))
+            WatchResponse response = stream.next();
+            assertThat(response.getHeader().getRevision()).isEqualTo(revision);
+            assertThat(response.getEventsList())
+                    .extracting(event -> event.getType() + " " + keyName(event.getKv()))
                     .containsExactly("DELETE a", "DELETE b", "DELETE c");
         }
     }

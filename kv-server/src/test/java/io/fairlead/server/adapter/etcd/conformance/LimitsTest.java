@@ -18,51 +18,53 @@ class LimitsTest extends ConformanceTest {
         super(etcd);
     }
 
-    private TxnRequest.Builder puts(String name, int count) {
+    private TxnRequest.Builder txnWithPuts(String name, int count) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         for (int i = 0; i < count; i++) {
-            request.addSuccess(TxnTest.op(putting(name + i, "1")));
+            request.addSuccess(TxnTest.toRequestOp(putRequest(name + i, "1")));
         }
         return request;
     }
 
-    private static void assertTooMany(Runnable call) {
+    private static void assertTooManyOperations(Runnable call) {
         assertFails(call, Status.Code.INVALID_ARGUMENT, "etcdserver: too many operations in txn request");
     }
 
     @Test
-    void a_transaction_has_128_operations_at_most() {
-        assertThat(etcd.txn(puts("a", MAX_TXN_OPS)).getResponsesCount()).isEqualTo(MAX_TXN_OPS);
-        assertTooMany(() -> etcd.txn(puts("b", MAX_TXN_OPS + 1)));
+    void transaction_has_128_operations_at_most() {
+        assertThat(etcd.txn(txnWithPuts("a", MAX_TXN_OPS)).getResponsesCount()).isEqualTo(MAX_TXN_OPS);
+        assertTooManyOperations(() -> etcd.txn(txnWithPuts("b", MAX_TXN_OPS + 1)));
 
-        assertThat(etcd.range(all()).getCount()).isEqualTo(MAX_TXN_OPS);
+        assertThat(etcd.range(allKeysRequest()).getCount()).isEqualTo(MAX_TXN_OPS);
     }
 
     @Test
-    void a_transaction_within_another_has_what_that_left() {
-        TxnRequest.Builder outer = puts("a", MAX_TXN_OPS / 2 - 1);
+    void nested_transaction_shares_the_operation_limit_of_its_parent() {
+        TxnRequest.Builder outer = txnWithPuts("a", MAX_TXN_OPS / 2 - 1);
 
-        assertTooMany(() -> etcd.txn(outer.clone().addSuccess(TxnTest.op(puts("b", MAX_TXN_OPS / 2 + 1)))));
-        etcd.txn(outer.clone().addSuccess(TxnTest.op(puts("b", MAX_TXN_OPS / 2))));
+        assertTooManyOperations(() ->
+                etcd.txn(outer.clone().addSuccess(TxnTest.toRequestOp(txnWithPuts("b", MAX_TXN_OPS / 2 + 1)))));
+        etcd.txn(outer.clone().addSuccess(TxnTest.toRequestOp(txnWithPuts("b", MAX_TXN_OPS / 2))));
 
-        assertThat(etcd.range(all()).getCount()).isEqualTo(MAX_TXN_OPS - 1);
+        assertThat(etcd.range(allKeysRequest()).getCount()).isEqualTo(MAX_TXN_OPS - 1);
     }
 
     @Test
-    void a_request_has_one_and_a_half_mebibytes_at_most() {
+    void request_above_one_and_a_half_mib_is_rejected() {
         int overhead = 1024;
-        etcd.put(putting("a", "x".repeat(MAX_REQUEST_BYTES - overhead)));
+        etcd.put(putRequest("a", "x".repeat(MAX_REQUEST_BYTES - overhead)));
 
         assertFails(
-                () -> etcd.put(putting("b", "x".repeat(MAX_REQUEST_BYTES))),
+                () -> etcd.put(putRequest("b", "x".repeat(MAX_REQUEST_BYTES))),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: request is too large");
-        assertThat(names(etcd.range(all().setKeysOnly(true)).getKvsList())).containsExactly("a");
+        assertThat(keyNames(etcd.range(allKeysRequest().setKeysOnly(true)).getKvsList()))
+                .containsExactly("a");
     }
 
     @Test
-    void a_message_beyond_two_mebibytes_is_not_even_read() {
-        assertThatThrownBy(() -> etcd.put(putting("a", "x".repeat(2 << 20))))
+    void message_above_two_mib_fails_with_resource_exhausted() {
+        assertThatThrownBy(() -> etcd.put(putRequest("a", "x".repeat(2 << 20))))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         failure -> assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED));

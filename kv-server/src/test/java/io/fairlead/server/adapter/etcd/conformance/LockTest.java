@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the Lock service: ownership, queue order and cancellation. */
 class LockTest extends ConformanceTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     LockTest(Endpoint etcd) {
         super(etcd);
@@ -25,93 +25,96 @@ class LockTest extends ConformanceTest {
         return etcd.lock(LockRequest.newBuilder().setName(key("door")).setLease(lease));
     }
 
-    private static String place(long lease) {
+    private static String lockKeyName(long lease) {
         return "door/" + Long.toHexString(lease);
     }
 
-    private static <T> T get(ListenableFuture<T> answer) throws Exception {
-        return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    private static <T> T awaitResult(ListenableFuture<T> response) throws Exception {
+        return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
-    void a_lock_is_a_key_that_hangs_on_its_lease() throws Exception {
+    void lock_creates_a_key_attached_to_the_lease() throws Exception {
         long lease = etcd.grant(0, 60).getID();
 
-        assertThat(get(lock(lease)).getKey()).isEqualTo(key(place(lease)));
-        assertThat(get(lock(lease)).getKey()).as("the same lease again").isEqualTo(key(place(lease)));
+        assertThat(awaitResult(lock(lease)).getKey()).isEqualTo(key(lockKeyName(lease)));
+        assertThat(awaitResult(lock(lease)).getKey()).as("the same lease again").isEqualTo(key(lockKeyName(lease)));
 
-        KeyValue held = get(place(lease));
+        KeyValue held = get(lockKeyName(lease));
         assertThat(held.getLease()).isEqualTo(lease);
         assertThat(held.getValue()).isEmpty();
         assertThat(held.getVersion()).isEqualTo(1);
     }
 
     @Test
-    void who_has_no_lease_is_given_one_of_a_minute() throws Exception {
-        LockResponse response = get(lock(0));
+    void lock_without_a_lease_gets_a_lease_of_60_seconds() throws Exception {
+        LockResponse response = awaitResult(lock(0));
 
-        long lease = etcd.range(all()).getKvs(0).getLease();
-        assertThat(response.getKey()).isEqualTo(key(place(lease)));
+        long lease = etcd.range(allKeysRequest()).getKvs(0).getLease();
+        assertThat(response.getKey()).isEqualTo(key(lockKeyName(lease)));
         assertThat(etcd.timeToLive(lease).getGrantedTTL()).isEqualTo(60);
         etcd.revoke(lease);
     }
 
     @Test
-    void a_lock_goes_to_who_has_waited_longest() throws Exception {
+    void lock_is_granted_in_request_order() throws Exception {
         long first = etcd.grant(0, 60).getID();
         long second = etcd.grant(0, 60).getID();
         long third = etcd.grant(0, 60).getID();
-        long start = get(lock(first)).getHeader().getRevision();
+        long start = awaitResult(lock(first)).getHeader().getRevision();
         ListenableFuture<LockResponse> next = lock(second);
-        awaitChange(place(second), EventType.PUT, start);
+        awaitChange(lockKeyName(second), EventType.PUT, start);
         ListenableFuture<LockResponse> last = lock(third);
-        awaitChange(place(third), EventType.PUT, start);
+        awaitChange(lockKeyName(third), EventType.PUT, start);
         assertThat(next.isDone()).isFalse();
 
-        etcd.unlock(UnlockRequest.newBuilder().setKey(key(place(first))));
+        etcd.unlock(UnlockRequest.newBuilder().setKey(key(lockKeyName(first))));
 
-        assertThat(get(next).getKey()).isEqualTo(key(place(second)));
+        assertThat(awaitResult(next).getKey()).isEqualTo(key(lockKeyName(second)));
         assertThat(last.isDone()).isFalse();
         etcd.revoke(second);
-        assertThat(get(last).getKey()).isEqualTo(key(place(third)));
+        assertThat(awaitResult(last).getKey()).isEqualTo(key(lockKeyName(third)));
     }
 
     @Test
-    void who_gives_up_leaves_the_queue() throws Exception {
+    void cancelled_lock_request_leaves_the_queue() throws Exception {
         long holder = etcd.grant(0, 60).getID();
         long waiting = etcd.grant(0, 60).getID();
-        long start = get(lock(holder)).getHeader().getRevision();
-        ListenableFuture<LockResponse> answer = lock(waiting);
-        awaitChange(place(waiting), EventType.PUT, start);
+        long start = awaitResult(lock(holder)).getHeader().getRevision();
+        ListenableFuture<LockResponse> response = lock(waiting);
+        awaitChange(lockKeyName(waiting), EventType.PUT, start);
 
-        answer.cancel(true);
+        response.cancel(true);
 
-        awaitChange(place(waiting), EventType.DELETE, start);
+        awaitChange(lockKeyName(waiting), EventType.DELETE, start);
     }
 
     @Test
-    void a_lock_needs_a_lease_that_there_is() {
-        assertThatThrownBy(() -> get(lock(4711))).hasRootCauseMessage("UNKNOWN: etcdserver: requested lease not found");
+    void lock_with_an_unknown_lease_is_rejected() {
+        assertThatThrownBy(() -> awaitResult(lock(4711)))
+                .hasRootCauseMessage("UNKNOWN: etcdserver: requested lease not found");
     }
 
     @Test
-    void what_is_not_locked_can_be_unlocked() {
+    void unlocking_a_lock_that_is_not_held_succeeds() {
         assertThat(etcd.unlock(UnlockRequest.newBuilder().setKey(key("door/1"))).hasHeader())
                 .isTrue();
     }
 
     @Test
-    void who_waits_longer_than_its_lease_does_not_get_the_lock() throws Exception {
-        assumeTrue(etcd.release().has("3.5.0"), "older etcd versions grant the lock despite the revoked lease");
+    void waiter_whose_lease_is_revoked_does_not_get_the_lock() throws Exception {
+        assumeTrue(
+                etcd.serverVersion().isAtLeast("3.5.0"),
+                "older etcd versions grant the lock despite the revoked lease");
         long holder = etcd.grant(0, 60).getID();
         long late = etcd.grant(0, 60).getID();
-        long start = get(lock(holder)).getHeader().getRevision();
-        ListenableFuture<LockResponse> answer = lock(late);
-        awaitChange(place(late), EventType.PUT, start);
+        long start = awaitResult(lock(holder)).getHeader().getRevision();
+        ListenableFuture<LockResponse> response = lock(late);
+        awaitChange(lockKeyName(late), EventType.PUT, start);
 
         etcd.revoke(late);
         etcd.revoke(holder);
 
-        assertThatThrownBy(() -> get(answer)).hasRootCauseMessage("UNKNOWN: mutex: session is expired");
+        assertThatThrownBy(() -> awaitResult(response)).hasRootCauseMessage("UNKNOWN: mutex: session is expired");
     }
 }

@@ -34,7 +34,7 @@ class MaintenanceTest extends ConformanceTest {
     }
 
     private MoveLeaderResponse moveLeader(long target) {
-        return etcd.calls()
+        return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Maintenance/MoveLeader",
                         MoveLeaderRequest.newBuilder().setTargetID(target).build(),
@@ -42,15 +42,15 @@ class MaintenanceTest extends ConformanceTest {
     }
 
     @Test
-    void a_cluster_that_is_well_has_no_alarms() {
+    void healthy_cluster_has_no_alarms() {
         AlarmResponse alarms = alarm(AlarmAction.GET, AlarmType.NONE);
 
         assertThat(alarms.getAlarmsList()).isEmpty();
     }
 
     @Test
-    void a_store_that_is_corrupt_can_be_read_and_not_written() {
-        needsWholeCluster();
+    void corrupt_alarm_blocks_writes_but_not_reads() {
+        assumeDedicatedCluster();
         put("a", "1");
         AlarmMember raised = AlarmMember.newBuilder()
                 .setMemberID(etcd.status().getHeader().getMemberId())
@@ -62,7 +62,7 @@ class MaintenanceTest extends ConformanceTest {
 
             assertThat(alarm(AlarmAction.GET, AlarmType.NONE).getAlarmsList()).containsExactly(raised);
             assertFails(() -> put("a", "2"), Status.Code.DATA_LOSS, "etcdserver: corrupt cluster");
-            assertFails(() -> etcd.delete(deleting("a")), Status.Code.DATA_LOSS, "etcdserver: corrupt cluster");
+            assertFails(() -> etcd.delete(deleteRequest("a")), Status.Code.DATA_LOSS, "etcdserver: corrupt cluster");
             assertThat(get("a").getVersion()).isEqualTo(1);
             assertThat(etcd.status().getErrorsList()).singleElement().asString().contains("alarm:CORRUPT");
         } finally {
@@ -75,10 +75,10 @@ class MaintenanceTest extends ConformanceTest {
     }
 
     @Test
-    void an_operation_that_only_does_something_says_nothing() {
-        needsWholeCluster();
+    void defragment_response_has_no_header() {
+        assumeDedicatedCluster();
 
-        DefragmentResponse defragmented = etcd.calls()
+        DefragmentResponse defragmented = etcd.grpcClient()
                 .call(
                         "etcdserverpb.Maintenance/Defragment",
                         DefragmentRequest.getDefaultInstance(),
@@ -88,8 +88,8 @@ class MaintenanceTest extends ConformanceTest {
     }
 
     @Test
-    void a_leader_gives_its_place_to_a_member_only() {
-        needsWholeCluster();
+    void leadership_transfer_to_an_unknown_member_is_rejected() {
+        assumeDedicatedCluster();
         StatusResponse status = etcd.status();
         assumeTrue(status.getLeader() == status.getHeader().getMemberId(), "this member is not the leader");
 
@@ -98,8 +98,8 @@ class MaintenanceTest extends ConformanceTest {
     }
 
     @Test
-    void nobody_goes_back_further_than_one_release() {
-        assumeTrue(etcd.release().has("3.5.0"), "since 3.5");
+    void invalid_downgrade_target_version_is_rejected() {
+        assumeTrue(etcd.serverVersion().isAtLeast("3.5.0"), "since 3.5");
 
         assertFails(
                 () -> validateDowngrade("3.0.0"),
@@ -116,6 +116,6 @@ class MaintenanceTest extends ConformanceTest {
                 .setAction(DowngradeAction.VALIDATE)
                 .setVersion(version)
                 .build();
-        etcd.calls().call("etcdserverpb.Maintenance/Downgrade", request, DowngradeResponse.getDefaultInstance());
+        etcd.grpcClient().call("etcdserverpb.Maintenance/Downgrade", request, DowngradeResponse.getDefaultInstance());
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests listing, adding, promoting, updating and removing members. */
 class MembersTest extends ConformanceTest {
-    private static final long NOBODY = 4711;
+    private static final long UNKNOWN_MEMBER_ID = 4711;
 
     /** A peer URL that never resolves. Each test uses a new one, because a removed member cannot rejoin. */
     private final String peerUrl = "http://" + UUID.randomUUID() + ".invalid:2380";
@@ -29,8 +29,8 @@ class MembersTest extends ConformanceTest {
         super(etcd);
     }
 
-    private MemberAddResponse add(String... peerUrls) {
-        return etcd.calls()
+    private MemberAddResponse addLearner(String... peerUrls) {
+        return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Cluster/MemberAdd",
                         MemberAddRequest.newBuilder()
@@ -41,7 +41,7 @@ class MembersTest extends ConformanceTest {
     }
 
     private MemberRemoveResponse remove(long id) {
-        return etcd.calls()
+        return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Cluster/MemberRemove",
                         MemberRemoveRequest.newBuilder().setID(id).build(),
@@ -49,7 +49,7 @@ class MembersTest extends ConformanceTest {
     }
 
     private MemberPromoteResponse promote(long id) {
-        return etcd.calls()
+        return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Cluster/MemberPromote",
                         MemberPromoteRequest.newBuilder().setID(id).build(),
@@ -57,7 +57,7 @@ class MembersTest extends ConformanceTest {
     }
 
     private MemberUpdateResponse update(long id, String peerUrl) {
-        return etcd.calls()
+        return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Cluster/MemberUpdate",
                         MemberUpdateRequest.newBuilder()
@@ -68,7 +68,7 @@ class MembersTest extends ConformanceTest {
     }
 
     @Test
-    void a_member_that_runs_has_a_name_and_addresses() {
+    void running_member_is_listed_with_its_name_and_urls() {
         MemberListResponse response = etcd.members();
 
         assertThat(response.getMembersList())
@@ -89,11 +89,11 @@ class MembersTest extends ConformanceTest {
     }
 
     @Test
-    void a_learner_is_known_by_its_address_until_it_starts() {
-        needsWholeCluster();
+    void unstarted_learner_has_only_a_peer_url_and_cannot_be_promoted() {
+        assumeDedicatedCluster();
         List<Member> before = etcd.members().getMembersList();
 
-        MemberAddResponse added = add(peerUrl);
+        MemberAddResponse added = addLearner(peerUrl);
 
         Member learner = added.getMember();
         assertThat(learner.getID()).isNotZero();
@@ -109,7 +109,7 @@ class MembersTest extends ConformanceTest {
                 Status.Code.FAILED_PRECONDITION,
                 "etcdserver: can only promote a learner member which is in sync with leader");
         assertFails(
-                () -> add(before.get(0).getPeerURLs(0)),
+                () -> addLearner(before.get(0).getPeerURLs(0)),
                 Status.Code.FAILED_PRECONDITION,
                 "etcdserver: Peer URLs already exists");
         assertThat(remove(learner.getID()).getMembersList()).isEqualTo(before);
@@ -117,18 +117,18 @@ class MembersTest extends ConformanceTest {
     }
 
     @Test
-    void who_is_not_there_cannot_go_or_change() {
-        needsWholeCluster();
+    void unknown_member_cannot_be_removed_updated_or_promoted() {
+        assumeDedicatedCluster();
         String reason = "etcdserver: member not found";
 
-        assertFails(() -> remove(NOBODY), Status.Code.NOT_FOUND, reason);
-        assertFails(() -> update(NOBODY, peerUrl), Status.Code.NOT_FOUND, reason);
-        assertFails(() -> promote(NOBODY), Status.Code.NOT_FOUND, reason);
+        assertFails(() -> remove(UNKNOWN_MEMBER_ID), Status.Code.NOT_FOUND, reason);
+        assertFails(() -> update(UNKNOWN_MEMBER_ID, peerUrl), Status.Code.NOT_FOUND, reason);
+        assertFails(() -> promote(UNKNOWN_MEMBER_ID), Status.Code.NOT_FOUND, reason);
     }
 
     @Test
-    void a_member_that_votes_is_no_learner() {
-        needsWholeCluster();
+    void promoting_a_voter_is_rejected() {
+        assumeDedicatedCluster();
         long leader = etcd.status().getLeader();
 
         assertFails(
@@ -138,11 +138,11 @@ class MembersTest extends ConformanceTest {
     }
 
     @Test
-    void a_member_needs_an_address() {
-        needsWholeCluster();
+    void adding_a_member_without_a_valid_peer_url_is_rejected() {
+        assumeDedicatedCluster();
         String reason = "etcdserver: given member URLs are invalid";
 
-        assertFails(() -> add(), Status.Code.INVALID_ARGUMENT, reason);
-        assertFails(() -> add("no url"), Status.Code.INVALID_ARGUMENT, reason);
+        assertFails(() -> addLearner(), Status.Code.INVALID_ARGUMENT, reason);
+        assertFails(() -> addLearner("no url"), Status.Code.INVALID_ARGUMENT, reason);
     }
 }

@@ -16,7 +16,7 @@ class PutTest extends ConformanceTest {
     }
 
     @Test
-    void a_new_key_starts_at_version_1() {
+    void new_key_starts_at_version_1() {
         long revision = put("a", "1");
 
         KeyValue pair = get("a");
@@ -29,7 +29,7 @@ class PutTest extends ConformanceTest {
     }
 
     @Test
-    void each_put_is_a_version_also_of_the_same_value() {
+    void put_increments_the_version_even_if_the_value_is_unchanged() {
         long first = put("a", "1");
         long second = put("a", "1");
 
@@ -42,10 +42,10 @@ class PutTest extends ConformanceTest {
     }
 
     @Test
-    void a_deleted_key_starts_again_at_version_1() {
+    void deleted_key_starts_again_at_version_1() {
         put("a", "1");
         put("a", "2");
-        etcd.delete(deleting("a"));
+        etcd.delete(deleteRequest("a"));
 
         long again = put("a", "3");
 
@@ -54,28 +54,28 @@ class PutTest extends ConformanceTest {
     }
 
     @Test
-    void an_empty_value_is_a_value() {
+    void empty_value_can_be_stored() {
         put("a", "");
 
-        assertThat(etcd.range(one("a")).getCount()).isEqualTo(1);
+        assertThat(etcd.range(rangeRequest("a")).getCount()).isEqualTo(1);
         assertThat(get("a").getValue()).isEmpty();
     }
 
     @Test
-    void what_was_there_before_comes_back_if_asked_for() {
-        assertThat(etcd.put(putting("a", "1").setPrevKv(true)).hasPrevKv()).isFalse();
+    void put_with_prev_kv_returns_the_previous_pair() {
+        assertThat(etcd.put(putRequest("a", "1").setPrevKv(true)).hasPrevKv()).isFalse();
         KeyValue first = get("a");
 
-        assertThat(etcd.put(putting("a", "2").setPrevKv(true)).getPrevKv()).isEqualTo(first);
-        assertThat(etcd.put(putting("a", "3")).hasPrevKv()).isFalse();
+        assertThat(etcd.put(putRequest("a", "2").setPrevKv(true)).getPrevKv()).isEqualTo(first);
+        assertThat(etcd.put(putRequest("a", "3")).hasPrevKv()).isFalse();
     }
 
     @Test
-    void a_value_can_stay_while_the_lease_changes() {
+    void ignore_value_keeps_the_value_and_changes_the_lease() {
         long lease = etcd.grant(0, 60).getID();
         put("a", "1");
 
-        etcd.put(putting("a", "").setIgnoreValue(true).setLease(lease));
+        etcd.put(putRequest("a", "").setIgnoreValue(true).setLease(lease));
 
         assertThat(get("a").getValue()).isEqualTo(utf8("1"));
         assertThat(get("a").getLease()).isEqualTo(lease);
@@ -83,48 +83,48 @@ class PutTest extends ConformanceTest {
     }
 
     @Test
-    void a_lease_can_stay_while_the_value_changes() {
+    void ignore_lease_keeps_the_lease_and_changes_the_value() {
         long lease = etcd.grant(0, 60).getID();
-        etcd.put(putting("a", "1").setLease(lease));
+        etcd.put(putRequest("a", "1").setLease(lease));
 
-        etcd.put(putting("a", "2").setIgnoreLease(true));
+        etcd.put(putRequest("a", "2").setIgnoreLease(true));
 
         assertThat(get("a").getValue()).isEqualTo(utf8("2"));
         assertThat(get("a").getLease()).isEqualTo(lease);
-        etcd.put(putting("a", "3"));
+        etcd.put(putRequest("a", "3"));
         assertThat(get("a").getLease()).isZero();
     }
 
     @Test
-    void what_stays_must_be_there() {
+    void ignore_value_and_ignore_lease_require_an_existing_key() {
         assertFails(
-                () -> etcd.put(putting("a", "").setIgnoreValue(true)),
+                () -> etcd.put(putRequest("a", "").setIgnoreValue(true)),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: key not found");
         assertFails(
-                () -> etcd.put(putting("a", "1").setIgnoreLease(true)),
+                () -> etcd.put(putRequest("a", "1").setIgnoreLease(true)),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: key not found");
-        assertThat(etcd.range(all()).getCount()).isZero();
+        assertThat(etcd.range(allKeysRequest()).getCount()).isZero();
     }
 
     @Test
-    void what_stays_cannot_be_given_too() {
+    void value_or_lease_combined_with_its_ignore_flag_is_rejected() {
         put("a", "1");
 
         assertFails(
-                () -> etcd.put(putting("a", "2").setIgnoreValue(true)),
+                () -> etcd.put(putRequest("a", "2").setIgnoreValue(true)),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: value is provided");
         assertFails(
-                () -> etcd.put(putting("a", "2").setIgnoreLease(true).setLease(1)),
+                () -> etcd.put(putRequest("a", "2").setIgnoreLease(true).setLease(1)),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: lease is provided");
         assertThat(get("a").getVersion()).isEqualTo(1);
     }
 
     @Test
-    void a_put_needs_a_key() {
+    void put_without_a_key_is_rejected() {
         assertFails(
                 () -> etcd.put(PutRequest.newBuilder().setValue(utf8("1"))),
                 Status.Code.INVALID_ARGUMENT,

@@ -18,29 +18,34 @@ import org.junit.jupiter.api.Test;
 class RangeStreamTest extends ConformanceTest {
     RangeStreamTest(Endpoint etcd) {
         super(etcd);
-        assumeTrue(etcd.release().has("3.7.0") || isServed(), "there is no RangeStream before 3.7");
+        assumeTrue(
+                etcd.serverVersion().isAtLeast("3.7.0") || isRangeStreamSupported(),
+                "there is no RangeStream before 3.7");
     }
 
     private Iterator<RangeStreamResponse> stream(RangeRequest.Builder request) {
-        return etcd.calls().stream(
+        return etcd.grpcClient().stream(
                 "etcdserverpb.KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
     }
 
-    private boolean isServed() {
+    private boolean isRangeStreamSupported() {
         try {
-            return stream(one("")).hasNext();
+            return stream(rangeRequest("")).hasNext();
         } catch (StatusRuntimeException e) {
             return false;
         }
     }
 
     @Test
-    void the_parts_are_what_a_range_is_as_a_whole() {
+    void merged_stream_messages_equal_the_range_response() {
         for (int i = 10; i < 60; i++) {
             put("a" + i, "x".repeat(i));
         }
 
-        for (RangeRequest.Builder request : List.of(all(), all().setLimit(20), all().setCountOnly(true))) {
+        for (RangeRequest.Builder request : List.of(
+                allKeysRequest(),
+                allKeysRequest().setLimit(20),
+                allKeysRequest().setCountOnly(true))) {
             RangeResponse.Builder merged = RangeResponse.newBuilder();
             Iterator<RangeStreamResponse> parts = stream(request);
             while (parts.hasNext()) {
@@ -57,9 +62,9 @@ class RangeStreamTest extends ConformanceTest {
     }
 
     @Test
-    void parts_have_no_order_of_their_own() {
+    void range_stream_rejects_a_custom_sort_order() {
         assertFails(
-                () -> stream(all().setSortOrder(SortOrder.DESCEND)).next(),
+                () -> stream(allKeysRequest().setSortOrder(SortOrder.DESCEND)).next(),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
     }

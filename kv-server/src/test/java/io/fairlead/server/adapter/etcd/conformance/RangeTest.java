@@ -30,8 +30,8 @@ class RangeTest extends ConformanceTest {
     }
 
     @Test
-    void a_key_that_is_not_there_is_no_error() {
-        RangeResponse response = etcd.range(one("a"));
+    void missing_key_returns_an_empty_result() {
+        RangeResponse response = etcd.range(rangeRequest("a"));
 
         assertThat(response.getKvsList()).isEmpty();
         assertThat(response.getCount()).isZero();
@@ -40,31 +40,33 @@ class RangeTest extends ConformanceTest {
     }
 
     @Test
-    void a_range_has_its_first_key_and_not_its_end() {
+    void range_includes_its_start_and_excludes_its_end() {
         putAll("a", "b", "b1", "c");
 
-        RangeResponse response = etcd.range(one("a").setRangeEnd(key("c")));
+        RangeResponse response = etcd.range(rangeRequest("a").setRangeEnd(key("c")));
 
-        assertThat(names(response.getKvsList())).containsExactly("a", "b", "b1");
+        assertThat(keyNames(response.getKvsList())).containsExactly("a", "b", "b1");
         assertThat(response.getCount()).isEqualTo(3);
     }
 
     @Test
-    void a_range_that_ends_before_it_begins_is_empty() {
+    void range_that_ends_before_it_begins_is_empty() {
         putAll("a", "b", "c");
 
-        assertThat(etcd.range(one("c").setRangeEnd(key("a"))).getCount()).isZero();
-        assertThat(etcd.range(one("b").setRangeEnd(key("b"))).getCount()).isZero();
+        assertThat(etcd.range(rangeRequest("c").setRangeEnd(key("a"))).getCount())
+                .isZero();
+        assertThat(etcd.range(rangeRequest("b").setRangeEnd(key("b"))).getCount())
+                .isZero();
     }
 
     @Test
-    void an_end_of_one_zero_byte_means_everything_from_the_key_on() {
+    void range_end_of_a_zero_byte_means_no_upper_bound() {
         putAll("a", "b", "c");
 
         RangeResponse response = etcd.range(
-                one("b").setRangeEnd(ByteString.copyFrom(new byte[1])).setLimit(2));
+                rangeRequest("b").setRangeEnd(ByteString.copyFrom(new byte[1])).setLimit(2));
 
-        assertThat(names(response.getKvsList())).containsExactly("b", "c");
+        assertThat(keyNames(response.getKvsList())).containsExactly("b", "c");
     }
 
     @Test
@@ -76,28 +78,30 @@ class RangeTest extends ConformanceTest {
             etcd.put(PutRequest.newBuilder().setKey(keys.get(i)));
         }
 
-        assertThat(etcd.range(all()).getKvsList()).extracting(KeyValue::getKey).isEqualTo(keys);
+        assertThat(etcd.range(allKeysRequest()).getKvsList())
+                .extracting(KeyValue::getKey)
+                .isEqualTo(keys);
     }
 
     @Test
-    void a_limit_leaves_the_count_as_it_is_and_says_that_there_is_more() {
+    void limited_range_returns_the_total_count_and_sets_the_more_flag() {
         putAll("a", "b", "c");
 
-        RangeResponse two = etcd.range(all().setLimit(2));
-        RangeResponse three = etcd.range(all().setLimit(3));
+        RangeResponse two = etcd.range(allKeysRequest().setLimit(2));
+        RangeResponse three = etcd.range(allKeysRequest().setLimit(3));
 
-        assertThat(names(two.getKvsList())).containsExactly("a", "b");
+        assertThat(keyNames(two.getKvsList())).containsExactly("a", "b");
         assertThat(two.getMore()).isTrue();
         assertThat(two.getCount()).isEqualTo(3);
-        assertThat(names(three.getKvsList())).containsExactly("a", "b", "c");
+        assertThat(keyNames(three.getKvsList())).containsExactly("a", "b", "c");
         assertThat(three.getMore()).isFalse();
     }
 
     @Test
-    void count_only_counts_and_shows_nothing() {
+    void count_only_returns_the_count_without_keys() {
         putAll("a", "b", "c");
 
-        RangeResponse response = etcd.range(all().setCountOnly(true).setLimit(1));
+        RangeResponse response = etcd.range(allKeysRequest().setCountOnly(true).setLimit(1));
 
         assertThat(response.getCount()).isEqualTo(3);
         assertThat(response.getKvsList()).isEmpty();
@@ -107,182 +111,195 @@ class RangeTest extends ConformanceTest {
     @Test
     void keys_only_leaves_out_values() {
         long lease = etcd.grant(0, 60).getID();
-        long revision = etcd.put(putting("a", "1").setLease(lease)).getHeader().getRevision();
+        long revision =
+                etcd.put(putRequest("a", "1").setLease(lease)).getHeader().getRevision();
 
-        KeyValue pair = etcd.range(all().setKeysOnly(true)).getKvs(0);
+        KeyValue pair = etcd.range(allKeysRequest().setKeysOnly(true)).getKvs(0);
 
-        assertThat(name(pair)).isEqualTo("a");
+        assertThat(keyName(pair)).isEqualTo("a");
         assertThat(pair.getValue()).isEmpty();
         assertThat(pair.getVersion()).isEqualTo(1);
         assertThat(pair.getModRevision()).isEqualTo(revision);
         // Since 3.7, etcd serves keys-only reads from its index, which does not store leases.
-        assertThat(pair.getLease()).isEqualTo(etcd.release().has("3.7.0") ? 0 : lease);
+        assertThat(pair.getLease()).isEqualTo(etcd.serverVersion().isAtLeast("3.7.0") ? 0 : lease);
     }
 
     @Test
-    void keys_are_sorted_by_whatever_one_likes() {
+    void range_can_be_sorted_by_every_sort_target() {
         put("a", "2");
         put("b", "3");
         put("c", "1");
         put("a", "2");
 
-        assertThat(sorted(SortTarget.KEY, SortOrder.DESCEND)).containsExactly("c", "b", "a");
-        assertThat(sorted(SortTarget.VALUE, SortOrder.ASCEND)).containsExactly("c", "a", "b");
-        assertThat(sorted(SortTarget.CREATE, SortOrder.DESCEND)).containsExactly("c", "b", "a");
-        assertThat(sorted(SortTarget.MOD, SortOrder.ASCEND)).containsExactly("b", "c", "a");
-        assertThat(sorted(SortTarget.VERSION, SortOrder.DESCEND)).startsWith("a");
-        assertThat(sorted(SortTarget.VALUE, SortOrder.NONE))
+        assertThat(readSortedKeys(SortTarget.KEY, SortOrder.DESCEND)).containsExactly("c", "b", "a");
+        assertThat(readSortedKeys(SortTarget.VALUE, SortOrder.ASCEND)).containsExactly("c", "a", "b");
+        assertThat(readSortedKeys(SortTarget.CREATE, SortOrder.DESCEND)).containsExactly("c", "b", "a");
+        assertThat(readSortedKeys(SortTarget.MOD, SortOrder.ASCEND)).containsExactly("b", "c", "a");
+        assertThat(readSortedKeys(SortTarget.VERSION, SortOrder.DESCEND)).startsWith("a");
+        assertThat(readSortedKeys(SortTarget.VALUE, SortOrder.NONE))
                 .as("the default order is ascending")
                 .containsExactly("c", "a", "b");
     }
 
-    private List<String> sorted(SortTarget target, SortOrder order) {
-        return names(etcd.range(all().setSortTarget(target).setSortOrder(order)).getKvsList());
+    private List<String> readSortedKeys(SortTarget target, SortOrder order) {
+        return keyNames(etcd.range(allKeysRequest().setSortTarget(target).setSortOrder(order))
+                .getKvsList());
     }
 
     @Test
-    void a_limit_cuts_what_is_sorted_already() {
+    void limit_is_applied_after_sorting() {
         put("a", "2");
         put("b", "3");
         put("c", "1");
 
-        RangeResponse response = etcd.range(all().setSortTarget(SortTarget.VALUE)
+        RangeResponse response = etcd.range(allKeysRequest()
+                .setSortTarget(SortTarget.VALUE)
                 .setSortOrder(SortOrder.DESCEND)
                 .setLimit(1));
 
-        assertThat(names(response.getKvsList())).containsExactly("b");
+        assertThat(keyNames(response.getKvsList())).containsExactly("b");
         assertThat(response.getMore()).isTrue();
     }
 
     @Test
-    void values_that_are_not_shown_are_sorted_by_all_the_same() {
+    void keys_only_range_can_be_sorted_by_value() {
         put("a", "2");
         put("b", "1");
 
-        RangeResponse response = etcd.range(all().setSortTarget(SortTarget.VALUE)
+        RangeResponse response = etcd.range(allKeysRequest()
+                .setSortTarget(SortTarget.VALUE)
                 .setSortOrder(SortOrder.ASCEND)
                 .setKeysOnly(true));
 
-        assertThat(names(response.getKvsList())).containsExactly("b", "a");
+        assertThat(keyNames(response.getKvsList())).containsExactly("b", "a");
         assertThat(response.getKvs(0).getValue()).isEmpty();
     }
 
     @Test
-    void revisions_filter_keys_and_not_the_count() {
+    void revision_filters_do_not_affect_the_count() {
         long first = put("a", "1");
         long second = put("b", "1");
         long third = put("a", "2");
 
-        assertThat(filtered(all().setMinModRevision(third))).containsExactly("a");
-        assertThat(filtered(all().setMaxModRevision(second))).containsExactly("b");
-        assertThat(filtered(all().setMinCreateRevision(second))).containsExactly("b");
-        assertThat(filtered(all().setMaxCreateRevision(first))).containsExactly("a");
-        assertThat(filtered(all().setMinModRevision(third + 1))).isEmpty();
+        assertThat(readFilteredKeys(allKeysRequest().setMinModRevision(third))).containsExactly("a");
+        assertThat(readFilteredKeys(allKeysRequest().setMaxModRevision(second))).containsExactly("b");
+        assertThat(readFilteredKeys(allKeysRequest().setMinCreateRevision(second)))
+                .containsExactly("b");
+        assertThat(readFilteredKeys(allKeysRequest().setMaxCreateRevision(first)))
+                .containsExactly("a");
+        assertThat(readFilteredKeys(allKeysRequest().setMinModRevision(third + 1)))
+                .isEmpty();
     }
 
-    private List<String> filtered(RangeRequest.Builder request) {
+    private List<String> readFilteredKeys(RangeRequest.Builder request) {
         RangeResponse response = etcd.range(request);
         assertThat(response.getCount()).isEqualTo(2);
-        return names(response.getKvsList());
+        return keyNames(response.getKvsList());
     }
 
     @Test
-    void the_past_can_be_read_and_the_header_tells_the_present() {
+    void read_at_a_past_revision_has_the_current_revision_in_its_header() {
         long first = put("a", "1");
         long second = put("a", "2");
-        etcd.delete(deleting("a"));
+        etcd.delete(deleteRequest("a"));
 
-        RangeResponse then = etcd.range(all().setRevision(first));
+        RangeResponse past = etcd.range(allKeysRequest().setRevision(first));
 
-        assertThat(then.getKvs(0).getValue()).isEqualTo(utf8("1"));
-        assertThat(then.getHeader().getRevision()).isGreaterThan(second);
-        assertThat(etcd.range(all().setRevision(second)).getKvs(0).getValue()).isEqualTo(utf8("2"));
-        assertThat(etcd.range(all().setRevision(first - 1)).getCount()).isZero();
-        assertThat(etcd.range(all()).getCount()).isZero();
+        assertThat(past.getKvs(0).getValue()).isEqualTo(utf8("1"));
+        assertThat(past.getHeader().getRevision()).isGreaterThan(second);
+        assertThat(etcd.range(allKeysRequest().setRevision(second)).getKvs(0).getValue())
+                .isEqualTo(utf8("2"));
+        assertThat(etcd.range(allKeysRequest().setRevision(first - 1)).getCount())
+                .isZero();
+        assertThat(etcd.range(allKeysRequest()).getCount()).isZero();
     }
 
     @Test
-    void the_future_cannot_be_read() {
+    void read_at_a_future_revision_is_rejected() {
         long now = put("a", "1");
 
         assertFails(
-                () -> etcd.range(all().setRevision(now + 1_000_000_000)),
+                () -> etcd.range(allKeysRequest().setRevision(now + 1_000_000_000)),
                 Status.Code.OUT_OF_RANGE,
                 "etcdserver: mvcc: required revision is a future revision");
     }
 
     @Test
-    void a_serializable_read_has_the_same_fields() {
+    void serializable_read_returns_the_same_data_as_a_linearizable_read() {
         put("a", "1");
-        RangeResponse linearizable = etcd.range(all());
+        RangeResponse linearizable = etcd.range(allKeysRequest());
 
-        RangeResponse local = etcd.range(
-                all().setSerializable(true).setRevision(linearizable.getHeader().getRevision()));
+        RangeResponse local = etcd.range(allKeysRequest()
+                .setSerializable(true)
+                .setRevision(linearizable.getHeader().getRevision()));
 
         assertThat(local.getKvsList()).isEqualTo(linearizable.getKvsList());
         assertThat(local.getCount()).isEqualTo(1);
     }
 
     @Test
-    void a_member_has_itself_what_it_has_answered() {
+    void serializable_read_sees_writes_acknowledged_by_the_same_member() {
         for (int i = 0; i < 50; i++) {
             long revision = put("a", "1");
 
-            assertThat(etcd.range(one("a").setSerializable(true)).getKvs(0).getModRevision())
+            assertThat(etcd.range(rangeRequest("a").setSerializable(true))
+                            .getKvs(0)
+                            .getModRevision())
                     .isEqualTo(revision);
         }
     }
 
     @Test
-    void a_range_needs_a_key() {
+    void range_without_a_key_is_rejected() {
         assertFails(
-                () -> etcd.range(RangeRequest.newBuilder().setRangeEnd(end())),
+                () -> etcd.range(RangeRequest.newBuilder().setRangeEnd(prefixEnd())),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: key is not provided");
     }
 
     @Test
-    void an_order_that_there_is_not_is_refused() {
-        assumeTrue(etcd.release().has("3.6.0"), "older etcd versions may crash on this request");
+    void invalid_sort_option_is_rejected() {
+        assumeTrue(etcd.serverVersion().isAtLeast("3.6.0"), "older etcd versions may crash on this request");
         assertFails(
-                () -> etcd.range(all().setSortOrderValue(7)),
+                () -> etcd.range(allKeysRequest().setSortOrderValue(7)),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: invalid sort option");
         assertFails(
-                () -> etcd.range(all().setSortTargetValue(7)),
+                () -> etcd.range(allKeysRequest().setSortTargetValue(7)),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: invalid sort option");
     }
 
     @Test
-    void without_an_order_a_limit_cuts_before_anything_is_sorted() {
+    void limit_is_applied_before_sorting_if_no_sort_order_is_set() {
         put("a", "3");
         put("b", "2");
         put("c", "1");
 
         RangeResponse response =
-                etcd.range(all().setSortTarget(SortTarget.VALUE).setLimit(1));
+                etcd.range(allKeysRequest().setSortTarget(SortTarget.VALUE).setLimit(1));
 
-        assertThat(names(response.getKvsList())).as("c is never looked at").containsExactly("b");
+        assertThat(keyNames(response.getKvsList())).as("c is never looked at").containsExactly("b");
         assertThat(response.getMore()).isTrue();
     }
 
     @Test
-    void a_limit_of_zero_or_less_is_none() {
+    void zero_or_negative_limit_means_unlimited() {
         putAll("a", "b");
 
-        assertThat(etcd.range(all().setLimit(0)).getKvsList()).hasSize(2);
-        assertThat(etcd.range(all().setLimit(-1)).getKvsList()).hasSize(2);
+        assertThat(etcd.range(allKeysRequest().setLimit(0)).getKvsList()).hasSize(2);
+        assertThat(etcd.range(allKeysRequest().setLimit(-1)).getKvsList()).hasSize(2);
     }
 
     @Test
-    void there_is_more_only_of_what_passes_the_filter() {
+    void more_flag_ignores_keys_excluded_by_filters() {
         long first = put("a", "1");
         put("b", "1");
 
-        RangeResponse response = etcd.range(all().setMaxModRevision(first).setLimit(1));
+        RangeResponse response =
+                etcd.range(allKeysRequest().setMaxModRevision(first).setLimit(1));
 
-        assertThat(names(response.getKvsList())).containsExactly("a");
+        assertThat(keyNames(response.getKvsList())).containsExactly("a");
         assertThat(response.getMore()).isFalse();
         assertThat(response.getCount()).isEqualTo(2);
     }

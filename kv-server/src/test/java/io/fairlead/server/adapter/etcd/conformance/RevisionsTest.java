@@ -10,49 +10,51 @@ import org.junit.jupiter.api.Test;
 class RevisionsTest extends ConformanceTest {
     RevisionsTest(Endpoint etcd) {
         super(etcd);
-        needsWholeCluster();
+        assumeDedicatedCluster();
     }
 
-    private long now() {
-        return etcd.range(all()).getHeader().getRevision();
+    private long currentRevision() {
+        return etcd.range(allKeysRequest()).getHeader().getRevision();
     }
 
     @Test
-    void each_change_is_one_revision_however_many_keys_it_has() {
-        long before = now();
+    void each_write_increments_the_revision_by_one() {
+        long before = currentRevision();
 
         assertThat(put("a", "1")).isEqualTo(before + 1);
         assertThat(put("a", "1")).as("the same value").isEqualTo(before + 2);
         TxnResponse txn = etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(TxnTest.op(putting("b", "1")))
-                .addSuccess(TxnTest.op(deleting("a"))));
+                .addSuccess(TxnTest.toRequestOp(putRequest("b", "1")))
+                .addSuccess(TxnTest.toRequestOp(deleteRequest("a"))));
         assertThat(txn.getHeader().getRevision()).isEqualTo(before + 3);
-        assertThat(etcd.delete(deleting("").setRangeEnd(end())).getHeader().getRevision())
+        assertThat(etcd.delete(deleteRequest("").setRangeEnd(prefixEnd()))
+                        .getHeader()
+                        .getRevision())
                 .isEqualTo(before + 4);
     }
 
     @Test
-    void what_changes_nothing_is_no_revision() {
-        long before = now();
+    void request_that_changes_nothing_keeps_the_revision() {
+        long before = currentRevision();
 
-        assertThat(etcd.delete(deleting("a")).getHeader().getRevision()).isEqualTo(before);
-        assertThat(etcd.txn(TxnRequest.newBuilder().addSuccess(TxnTest.op(deleting("a"))))
+        assertThat(etcd.delete(deleteRequest("a")).getHeader().getRevision()).isEqualTo(before);
+        assertThat(etcd.txn(TxnRequest.newBuilder().addSuccess(TxnTest.toRequestOp(deleteRequest("a"))))
                         .getHeader()
                         .getRevision())
                 .isEqualTo(before);
         assertThat(etcd.txn(TxnRequest.newBuilder()).getHeader().getRevision()).isEqualTo(before);
-        assertThat(now()).isEqualTo(before);
+        assertThat(currentRevision()).isEqualTo(before);
     }
 
     @Test
-    void leases_are_no_revisions_and_what_they_take_along_is_one() {
-        long before = now();
+    void lease_operations_increment_the_revision_only_when_they_delete_keys() {
+        long before = currentRevision();
         long free = etcd.grant(0, 60).getID();
         long bound = etcd.grant(0, 60).getID();
         etcd.revoke(free);
-        assertThat(now()).isEqualTo(before);
-        etcd.put(putting("a", "1").setLease(bound));
-        etcd.put(putting("b", "1").setLease(bound));
+        assertThat(currentRevision()).isEqualTo(before);
+        etcd.put(putRequest("a", "1").setLease(bound));
+        etcd.put(putRequest("b", "1").setLease(bound));
 
         assertThat(etcd.revoke(bound).getHeader().getRevision()).isEqualTo(before + 3);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests snapshot downloads and store hashes. */
 class SnapshotTest extends ConformanceTest {
-    private static final long SMALL = 64 << 20;
+    private static final long MAX_STORE_BYTES = 64 << 20;
     private static final int DIGEST_BYTES = 32;
     private static final int BLOB_BYTES = 32 << 10;
 
@@ -33,11 +33,11 @@ class SnapshotTest extends ConformanceTest {
 
     SnapshotTest(Endpoint etcd) {
         super(etcd);
-        assumeTrue(etcd.status().getDbSize() <= SMALL, "would read a store of more than 64 MiB");
+        assumeTrue(etcd.status().getDbSize() <= MAX_STORE_BYTES, "would read a store of more than 64 MiB");
     }
 
     @Test
-    void a_snapshot_comes_in_pieces_and_ends_with_its_digest() throws Exception {
+    void snapshot_is_streamed_in_chunks_followed_by_its_digest() throws Exception {
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
         long length = 0;
         Iterator<SnapshotResponse> messages = etcd.snapshot();
@@ -62,27 +62,27 @@ class SnapshotTest extends ConformanceTest {
 
     /** The expected hash depends on the existing data, so the test recomputes it from the records of a snapshot. */
     @Test
-    void the_hash_of_the_keys_is_that_of_the_records_in_a_snapshot() throws Exception {
-        needsWholeCluster();
+    void hash_kv_equals_the_hash_of_the_snapshot_records() throws Exception {
+        assumeDedicatedCluster();
         put("a", "1");
         put("b", "1");
-        etcd.delete(deleting("a"));
+        etcd.delete(deleteRequest("a"));
 
-        HashKVResponse answer = etcd.hashKv(0);
+        HashKVResponse response = etcd.hashKv(0);
 
         CRC32C hash = new CRC32C();
         hash.update("key".getBytes(StandardCharsets.US_ASCII));
         try (BoltFile file = BoltFile.open(fetchSnapshot())) {
             file.read("key", (revision, pair) -> {
                 boolean isDeletion = revision.length > 17;
-                if (!isDeletion || ByteBuffer.wrap(revision).getLong() > answer.getCompactRevision()) {
+                if (!isDeletion || ByteBuffer.wrap(revision).getLong() > response.getCompactRevision()) {
                     hash.update(revision);
                     hash.update(pair);
                 }
                 return true;
             });
         }
-        assertThat(answer.getHash()).isEqualTo((int) hash.getValue());
+        assertThat(response.getHash()).isEqualTo((int) hash.getValue());
     }
 
     private Path fetchSnapshot() throws IOException {
@@ -97,19 +97,19 @@ class SnapshotTest extends ConformanceTest {
     }
 
     @Test
-    void a_hash_is_of_one_revision() {
-        needsWholeCluster();
+    void hash_at_a_revision_is_unaffected_by_later_writes() {
+        assumeDedicatedCluster();
         long revision = put("a", "1");
         int before = etcd.hashKv(revision).getHash();
 
         put("a", "2");
 
-        HashKVResponse then = etcd.hashKv(revision);
-        assertThat(then.getHash()).isEqualTo(before);
-        assertThat(then.getHeader().getRevision()).isGreaterThan(revision);
+        HashKVResponse past = etcd.hashKv(revision);
+        assertThat(past.getHash()).isEqualTo(before);
+        assertThat(past.getHeader().getRevision()).isGreaterThan(revision);
         assertThat(etcd.hashKv(0).getHash()).isNotEqualTo(before);
-        if (etcd.release().has("3.6.0")) {
-            assertThat(then.getHashRevision()).isEqualTo(revision);
+        if (etcd.serverVersion().isAtLeast("3.6.0")) {
+            assertThat(past.getHashRevision()).isEqualTo(revision);
         }
         assertFails(
                 () -> etcd.hashKv(revision + 1_000_000_000),
@@ -118,10 +118,11 @@ class SnapshotTest extends ConformanceTest {
     }
 
     @Test
-    void a_hash_is_short_enough_to_be_a_number_in_json() throws Exception {
-        String answer =
-                new Web(etcd.address()).post("/v3/maintenance/hash", "{}").body();
+    void hash_is_encoded_as_a_json_number() throws Exception {
+        String response = new SimpleHttpClient(etcd.address())
+                .post("/v3/maintenance/hash", "{}")
+                .body();
 
-        assertThat(answer).containsPattern("\"hash\": ?\\d+[,}]");
+        assertThat(response).containsPattern("\"hash\": ?\\d+[,}]");
     }
 }

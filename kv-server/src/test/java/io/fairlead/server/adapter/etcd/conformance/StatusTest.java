@@ -14,7 +14,7 @@ class StatusTest extends ConformanceTest {
     }
 
     @Test
-    void a_member_knows_its_version_its_leader_and_its_size() {
+    void status_reports_version_leader_and_database_size() {
         StatusResponse status = etcd.status();
 
         assertThat(status.getVersion()).matches("3\\.\\d+\\.\\d+.*");
@@ -28,8 +28,8 @@ class StatusTest extends ConformanceTest {
     }
 
     @Test
-    void a_member_knows_the_format_of_its_store_and_how_much_it_may_hold() {
-        assumeTrue(etcd.release().has("3.6.0"), "since 3.6");
+    void status_reports_storage_version_and_quota() {
+        assumeTrue(etcd.serverVersion().isAtLeast("3.6.0"), "since 3.6");
         StatusResponse status = etcd.status();
 
         assertThat(status.getStorageVersion()).matches("3\\.\\d+\\.0");

@@ -19,42 +19,42 @@ class TxnRulesTest extends ConformanceTest {
         super(etcd);
     }
 
-    private void assertRefused(TxnRequest.Builder request, String reason) {
+    private void assertRejected(TxnRequest.Builder request, String reason) {
         assertFails(() -> etcd.txn(request), Status.Code.INVALID_ARGUMENT, reason);
-        assertThat(etcd.range(all()).getCount()).isZero();
+        assertThat(etcd.range(allKeysRequest()).getCount()).isZero();
     }
 
     private RequestOp put(String name) {
-        return TxnTest.op(putting(name, "1"));
+        return TxnTest.toRequestOp(putRequest(name, "1"));
     }
 
     private RequestOp delete(String name, String end) {
-        return TxnTest.op(deleting(name).setRangeEnd(key(end)));
+        return TxnTest.toRequestOp(deleteRequest(name).setRangeEnd(key(end)));
     }
 
     @Test
-    void a_key_is_put_once() {
-        assertRefused(TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(put("a")), DUPLICATE);
-        assertRefused(TxnRequest.newBuilder().addFailure(put("a")).addFailure(put("a")), DUPLICATE);
+    void transaction_that_puts_a_key_twice_is_rejected() {
+        assertRejected(TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(put("a")), DUPLICATE);
+        assertRejected(TxnRequest.newBuilder().addFailure(put("a")).addFailure(put("a")), DUPLICATE);
     }
 
     @Test
-    void a_key_is_not_put_and_deleted() {
-        assertRefused(TxnRequest.newBuilder().addSuccess(put("b")).addSuccess(delete("a", "c")), DUPLICATE);
-        assertRefused(TxnRequest.newBuilder().addSuccess(delete("a", "c")).addSuccess(put("b")), DUPLICATE);
+    void transaction_that_puts_and_deletes_the_same_key_is_rejected() {
+        assertRejected(TxnRequest.newBuilder().addSuccess(put("b")).addSuccess(delete("a", "c")), DUPLICATE);
+        assertRejected(TxnRequest.newBuilder().addSuccess(delete("a", "c")).addSuccess(put("b")), DUPLICATE);
     }
 
     @Test
-    void a_key_is_not_put_by_a_transaction_and_one_within_it() {
-        RequestOp inner = TxnTest.op(TxnRequest.newBuilder().addFailure(put("a")));
+    void duplicate_put_in_a_nested_transaction_is_rejected() {
+        RequestOp inner = TxnTest.toRequestOp(TxnRequest.newBuilder().addFailure(put("a")));
 
-        assertRefused(TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(inner), DUPLICATE);
+        assertRejected(TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(inner), DUPLICATE);
     }
 
     @Test
-    void what_excludes_each_other_may_put_the_same_key() {
+    void mutually_exclusive_branches_may_put_the_same_key() {
         RequestOp inner =
-                TxnTest.op(TxnRequest.newBuilder().addSuccess(put("a")).addFailure(put("a")));
+                TxnTest.toRequestOp(TxnRequest.newBuilder().addSuccess(put("a")).addFailure(put("a")));
 
         etcd.txn(TxnRequest.newBuilder().addSuccess(inner).addFailure(put("a")));
 
@@ -62,7 +62,7 @@ class TxnRulesTest extends ConformanceTest {
     }
 
     @Test
-    void deletions_may_overlap() {
+    void overlapping_deletes_in_a_transaction_are_allowed() {
         super.put("b", "1");
 
         TxnResponse response =
@@ -75,18 +75,19 @@ class TxnRulesTest extends ConformanceTest {
     }
 
     @Test
-    void an_operation_says_what_it_is() {
-        assertRefused(TxnRequest.newBuilder().addSuccess(RequestOp.getDefaultInstance()), "etcdserver: key not found");
+    void empty_transaction_operation_is_rejected() {
+        assertRejected(TxnRequest.newBuilder().addSuccess(RequestOp.getDefaultInstance()), "etcdserver: key not found");
     }
 
     @Test
-    void each_operation_keeps_the_rules_of_its_kind() {
-        assertRefused(
-                TxnRequest.newBuilder().addSuccess(TxnTest.op(PutRequest.newBuilder())),
+    void transaction_operations_are_validated_like_standalone_requests() {
+        assertRejected(
+                TxnRequest.newBuilder().addSuccess(TxnTest.toRequestOp(PutRequest.newBuilder())),
                 "etcdserver: key is not provided");
-        assertRefused(
-                TxnRequest.newBuilder().addFailure(TxnTest.op(putting("a", "1").setIgnoreValue(true))),
+        assertRejected(
+                TxnRequest.newBuilder()
+                        .addFailure(TxnTest.toRequestOp(putRequest("a", "1").setIgnoreValue(true))),
                 "etcdserver: value is provided");
-        assertRefused(TxnRequest.newBuilder().addCompare(Compare.newBuilder()), "etcdserver: key is not provided");
+        assertRejected(TxnRequest.newBuilder().addCompare(Compare.newBuilder()), "etcdserver: key is not provided");
     }
 }

@@ -23,23 +23,23 @@ class TxnTest extends ConformanceTest {
         super(etcd);
     }
 
-    static RequestOp op(PutRequest.Builder put) {
+    static RequestOp toRequestOp(PutRequest.Builder put) {
         return RequestOp.newBuilder().setRequestPut(put).build();
     }
 
-    static RequestOp op(RangeRequest.Builder range) {
+    static RequestOp toRequestOp(RangeRequest.Builder range) {
         return RequestOp.newBuilder().setRequestRange(range).build();
     }
 
-    static RequestOp op(DeleteRangeRequest.Builder deletion) {
+    static RequestOp toRequestOp(DeleteRangeRequest.Builder deletion) {
         return RequestOp.newBuilder().setRequestDeleteRange(deletion).build();
     }
 
-    static RequestOp op(TxnRequest.Builder txn) {
+    static RequestOp toRequestOp(TxnRequest.Builder txn) {
         return RequestOp.newBuilder().setRequestTxn(txn).build();
     }
 
-    private Compare.Builder hasVersion(String name, long version) {
+    private Compare.Builder compareVersion(String name, long version) {
         return Compare.newBuilder()
                 .setKey(key(name))
                 .setTarget(CompareTarget.VERSION)
@@ -47,11 +47,11 @@ class TxnTest extends ConformanceTest {
     }
 
     @Test
-    void one_branch_is_done_and_the_other_is_not() {
+    void transaction_executes_only_the_selected_branch() {
         TxnRequest.Builder request = TxnRequest.newBuilder()
-                .addCompare(hasVersion("a", 0))
-                .addSuccess(op(putting("a", "new")))
-                .addFailure(op(putting("a", "old")));
+                .addCompare(compareVersion("a", 0))
+                .addSuccess(toRequestOp(putRequest("a", "new")))
+                .addFailure(toRequestOp(putRequest("a", "old")));
 
         TxnResponse first = etcd.txn(request);
         assertThat(get("a").getValue()).isEqualTo(utf8("new"));
@@ -64,16 +64,16 @@ class TxnTest extends ConformanceTest {
     }
 
     @Test
-    void each_operation_sees_those_before_it() {
+    void transaction_operation_sees_the_effects_of_earlier_operations() {
         put("b", "0");
 
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(op(putting("a", "1")))
-                .addSuccess(op(all()))
-                .addSuccess(op(deleting("b").setPrevKv(true)))
-                .addSuccess(op(all())));
+                .addSuccess(toRequestOp(putRequest("a", "1")))
+                .addSuccess(toRequestOp(allKeysRequest()))
+                .addSuccess(toRequestOp(deleteRequest("b").setPrevKv(true)))
+                .addSuccess(toRequestOp(allKeysRequest())));
 
-        assertThat(names(response.getResponses(1).getResponseRange().getKvsList()))
+        assertThat(keyNames(response.getResponses(1).getResponseRange().getKvsList()))
                 .containsExactly("a", "b");
         assertThat(response.getResponses(2).getResponseDeleteRange().getDeleted())
                 .isEqualTo(1);
@@ -82,32 +82,34 @@ class TxnTest extends ConformanceTest {
                         .getPrevKvs(0)
                         .getValue())
                 .isEqualTo(utf8("0"));
-        assertThat(names(response.getResponses(3).getResponseRange().getKvsList()))
+        assertThat(keyNames(response.getResponses(3).getResponseRange().getKvsList()))
                 .containsExactly("a");
     }
 
     @Test
-    void all_changes_have_one_revision() {
+    void all_changes_of_a_transaction_share_one_revision() {
         put("c", "0");
 
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(op(putting("a", "1")))
-                .addSuccess(op(putting("b", "1")))
-                .addSuccess(op(deleting("c"))));
+                .addSuccess(toRequestOp(putRequest("a", "1")))
+                .addSuccess(toRequestOp(putRequest("b", "1")))
+                .addSuccess(toRequestOp(deleteRequest("c"))));
 
         long revision = response.getHeader().getRevision();
         assertThat(get("a").getModRevision()).isEqualTo(revision);
         assertThat(get("b").getCreateRevision()).isEqualTo(revision);
-        assertThat(etcd.range(one("c").setRevision(revision)).getCount()).isZero();
-        assertThat(etcd.range(one("c").setRevision(revision - 1)).getCount()).isEqualTo(1);
+        assertThat(etcd.range(rangeRequest("c").setRevision(revision)).getCount())
+                .isZero();
+        assertThat(etcd.range(rangeRequest("c").setRevision(revision - 1)).getCount())
+                .isEqualTo(1);
     }
 
     @Test
-    void answers_within_an_answer_have_a_revision_and_nothing_else_in_their_headers() {
+    void nested_response_headers_contain_only_the_revision() {
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(op(putting("a", "1")))
-                .addSuccess(op(all()))
-                .addSuccess(op(TxnRequest.newBuilder())));
+                .addSuccess(toRequestOp(putRequest("a", "1")))
+                .addSuccess(toRequestOp(allKeysRequest()))
+                .addSuccess(toRequestOp(TxnRequest.newBuilder())));
 
         ResponseHeader inner = ResponseHeader.newBuilder()
                 .setRevision(response.getHeader().getRevision())
@@ -121,14 +123,15 @@ class TxnTest extends ConformanceTest {
     }
 
     @Test
-    void a_transaction_within_another_compares_what_was_there_before_both() {
+    void nested_comparison_uses_the_state_before_the_outer_transaction() {
         TxnRequest.Builder inner = TxnRequest.newBuilder()
-                .addCompare(hasVersion("a", 0))
-                .addSuccess(op(putting("b", "as before")))
-                .addFailure(op(putting("b", "as after")));
+                .addCompare(compareVersion("a", 0))
+                .addSuccess(toRequestOp(putRequest("b", "as before")))
+                .addFailure(toRequestOp(putRequest("b", "as after")));
 
-        TxnResponse response = etcd.txn(
-                TxnRequest.newBuilder().addSuccess(op(putting("a", "1"))).addSuccess(op(inner)));
+        TxnResponse response = etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(toRequestOp(putRequest("a", "1")))
+                .addSuccess(toRequestOp(inner)));
 
         assertThat(response.getResponses(1).getResponseTxn().getSucceeded()).isTrue();
         assertThat(get("b").getValue()).isEqualTo(utf8("as before"));
@@ -136,15 +139,15 @@ class TxnTest extends ConformanceTest {
     }
 
     @Test
-    void what_fails_on_the_way_changes_nothing() {
+    void transaction_with_a_failing_operation_changes_nothing() {
         assertFails(
                 () -> etcd.txn(TxnRequest.newBuilder()
-                        .addSuccess(op(putting("a", "1")))
-                        .addSuccess(op(putting("b", "1").setLease(4711)))),
+                        .addSuccess(toRequestOp(putRequest("a", "1")))
+                        .addSuccess(toRequestOp(putRequest("b", "1").setLease(4711)))),
                 Status.Code.NOT_FOUND,
                 "etcdserver: requested lease not found");
 
-        assertThat(etcd.range(all()).getCount()).isZero();
+        assertThat(etcd.range(allKeysRequest()).getCount()).isZero();
     }
 
     /**
@@ -152,38 +155,38 @@ class TxnTest extends ConformanceTest {
      * read, and the other members apply the writes.
      */
     @Test
-    void a_read_that_fails_undoes_the_writes_beside_it() {
-        needsWholeCluster();
+    void transaction_with_a_failing_read_applies_no_writes() {
+        assumeDedicatedCluster();
         assumeTrue(etcd.members().getMembersCount() == 1, "would make the members of an etcd differ");
 
         assertFails(
                 () -> etcd.txn(TxnRequest.newBuilder()
-                        .addSuccess(op(putting("a", "1")))
-                        .addSuccess(op(all().setRevision(Long.MAX_VALUE)))),
+                        .addSuccess(toRequestOp(putRequest("a", "1")))
+                        .addSuccess(toRequestOp(allKeysRequest().setRevision(Long.MAX_VALUE)))),
                 Status.Code.OUT_OF_RANGE,
                 "etcdserver: mvcc: required revision is a future revision");
 
-        assertThat(etcd.range(all()).getCount()).isZero();
+        assertThat(etcd.range(allKeysRequest()).getCount()).isZero();
     }
 
     @Test
-    void the_branch_that_is_not_done_may_ask_for_what_there_is_not() {
+    void unselected_branch_may_refer_to_an_unknown_lease() {
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(op(putting("a", "1")))
-                .addFailure(op(putting("b", "1").setLease(4711))));
+                .addSuccess(toRequestOp(putRequest("a", "1")))
+                .addFailure(toRequestOp(putRequest("b", "1").setLease(4711))));
 
         assertThat(response.getSucceeded()).isTrue();
     }
 
     @Test
-    void the_past_can_be_read_beside_a_change() {
-        needsWholeCluster();
+    void transaction_can_read_a_past_revision_of_a_key_that_it_writes() {
+        assumeDedicatedCluster();
         long first = put("a", "1");
 
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(op(putting("a", "2")))
-                .addSuccess(op(one("a").setRevision(first)))
-                .addSuccess(op(one("a"))));
+                .addSuccess(toRequestOp(putRequest("a", "2")))
+                .addSuccess(toRequestOp(rangeRequest("a").setRevision(first)))
+                .addSuccess(toRequestOp(rangeRequest("a"))));
 
         assertThat(response.getResponses(1).getResponseRange().getKvs(0).getValue())
                 .isEqualTo(utf8("1"));
@@ -192,14 +195,14 @@ class TxnTest extends ConformanceTest {
     }
 
     @Test
-    void a_key_may_be_deleted_and_put_by_branches_that_exclude_each_other() {
+    void key_may_be_deleted_and_put_by_branches_that_exclude_each_other() {
         put("a", "1");
 
         etcd.txn(TxnRequest.newBuilder()
-                .addCompare(hasVersion("a", 1))
-                .addSuccess(op(deleting("a")))
-                .addFailure(op(putting("a", "2"))));
+                .addCompare(compareVersion("a", 1))
+                .addSuccess(toRequestOp(deleteRequest("a")))
+                .addFailure(toRequestOp(putRequest("a", "2"))));
 
-        assertThat(etcd.range(one("a")).getCount()).isZero();
+        assertThat(etcd.range(rangeRequest("a")).getCount()).isZero();
     }
 }

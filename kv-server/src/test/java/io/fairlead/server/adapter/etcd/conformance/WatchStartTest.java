@@ -16,19 +16,19 @@ class WatchStartTest extends ConformanceTest {
     }
 
     @Test
-    void a_watcher_of_the_past_is_told_everything_once_and_goes_on() throws Exception {
+    void watcher_from_a_past_revision_receives_history_and_then_new_events() throws Exception {
         put("a", "0");
         long first = put("a", "1");
         put("b", "2");
-        etcd.delete(deleting("a"));
+        etcd.delete(deleteRequest("a"));
         try (var stream = etcd.watch()) {
-            stream.send(create(watchingAll().setStartRevision(first)));
+            stream.send(createWatch(watchAllRequest().setStartRevision(first)));
             assertThat(stream.next().getCreated()).isTrue();
             put("c", "3");
 
-            List<Event> events = events(stream, 4);
+            List<Event> events = awaitEvents(stream, 4);
 
-            assertThat(events).extracting(event -> name(event.getKv())).containsExactly("a", "b", "a", "c");
+            assertThat(events).extracting(event -> keyName(event.getKv())).containsExactly("a", "b", "a", "c");
             assertThat(events.get(0).getKv().getModRevision()).isEqualTo(first);
             assertThat(events.get(2).getType()).isEqualTo(EventType.DELETE);
             assertThat(events)
@@ -38,10 +38,10 @@ class WatchStartTest extends ConformanceTest {
     }
 
     @Test
-    void a_watcher_of_the_future_waits_for_its_revision() throws Exception {
+    void watcher_from_a_future_revision_receives_no_earlier_events() throws Exception {
         long start = put("a", "0") + 3;
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setStartRevision(start)));
+            stream.send(createWatch(watchRequest("a").setStartRevision(start)));
             assertThat(stream.next().getCreated()).isTrue();
 
             long revision = 0;
@@ -54,17 +54,19 @@ class WatchStartTest extends ConformanceTest {
     }
 
     @Test
-    void a_revision_below_zero_is_compacted() throws Exception {
-        assumeTrue(etcd.release().has("3.7.0", "3.6.6", "3.5.24"), "older etcd versions accept a negative revision");
+    void negative_start_revision_is_rejected_as_compacted() throws Exception {
+        assumeTrue(
+                etcd.serverVersion().isAtLeast("3.7.0", "3.6.6", "3.5.24"),
+                "older etcd versions accept a negative revision");
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setStartRevision(-1)));
+            stream.send(createWatch(watchRequest("a").setStartRevision(-1)));
 
-            WatchResponse refused = stream.next();
+            WatchResponse rejected = stream.next();
 
-            assertThat(refused.getCreated()).isTrue();
-            assertThat(refused.getCanceled()).isTrue();
-            assertThat(refused.getWatchId()).isEqualTo(-1);
-            assertThat(refused.getCancelReason()).isEqualTo("etcdserver: mvcc: required revision has been compacted");
+            assertThat(rejected.getCreated()).isTrue();
+            assertThat(rejected.getCanceled()).isTrue();
+            assertThat(rejected.getWatchId()).isEqualTo(-1);
+            assertThat(rejected.getCancelReason()).isEqualTo("etcdserver: mvcc: required revision has been compacted");
         }
     }
 }

@@ -17,24 +17,24 @@ class WatchStreamTest extends ConformanceTest {
         super(etcd);
     }
 
-    private static WatchRequest cancel(long watcher) {
+    private static WatchRequest cancelRequest(long watcher) {
         return WatchRequest.newBuilder()
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watcher))
                 .build();
     }
 
-    private static WatchRequest askForProgress() {
+    private static WatchRequest progressRequest() {
         return WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build();
     }
 
     @Test
-    void ids_are_counted_from_0_and_taken_ones_left_out() throws Exception {
+    void watch_ids_start_at_zero_and_skip_ids_in_use() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setWatchId(1)));
-            stream.send(create(watching("a")));
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a").setWatchId(1)));
+            stream.send(createWatch(watchRequest("a")));
+            stream.send(createWatch(watchRequest("a")));
 
             assertThat(stream.next().getWatchId()).isEqualTo(1);
             assertThat(stream.next().getWatchId()).isZero();
@@ -43,20 +43,20 @@ class WatchStreamTest extends ConformanceTest {
     }
 
     @Test
-    void what_cannot_be_watched_is_created_and_cancelled_at_once() throws Exception {
+    void invalid_watch_is_reported_as_created_and_cancelled() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setWatchId(5)));
+            stream.send(createWatch(watchRequest("a").setWatchId(5)));
             assertThat(stream.next().getWatchId()).isEqualTo(5);
 
-            stream.send(create(watching("a").setWatchId(5)));
-            assertRefused(stream.next(), "mvcc: duplicate watch ID provided on the WatchStream");
+            stream.send(createWatch(watchRequest("a").setWatchId(5)));
+            assertRejected(stream.next(), "mvcc: duplicate watch ID provided on the WatchStream");
 
-            stream.send(create(watching("b").setRangeEnd(key("a"))));
-            assertRefused(stream.next(), "mvcc: watcher range is empty");
+            stream.send(createWatch(watchRequest("b").setRangeEnd(key("a"))));
+            assertRejected(stream.next(), "mvcc: watcher range is empty");
         }
     }
 
-    private static void assertRefused(WatchResponse response, String reason) {
+    private static void assertRejected(WatchResponse response, String reason) {
         assertThat(response.getCreated()).isTrue();
         assertThat(response.getCanceled()).isTrue();
         assertThat(response.getWatchId()).isEqualTo(-1);
@@ -64,14 +64,14 @@ class WatchStreamTest extends ConformanceTest {
     }
 
     @Test
-    void a_cancelled_watcher_is_told_nothing_more() throws Exception {
+    void cancelled_watcher_receives_no_events() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a")));
             stream.next();
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a")));
             stream.next();
 
-            stream.send(cancel(0));
+            stream.send(cancelRequest(0));
 
             WatchResponse cancelled = stream.next();
             assertThat(cancelled.getCanceled()).isTrue();
@@ -86,41 +86,41 @@ class WatchStreamTest extends ConformanceTest {
     }
 
     @Test
-    void nobody_answers_for_a_watcher_that_there_is_not() throws Exception {
+    void cancelling_an_unknown_watcher_gets_no_response() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(cancel(7));
-            stream.send(create(watching("a")));
+            stream.send(cancelRequest(7));
+            stream.send(createWatch(watchRequest("a")));
 
             assertThat(stream.next().getCreated()).isTrue();
         }
     }
 
     @Test
-    void each_watcher_of_a_key_is_told() throws Exception {
+    void every_watcher_of_a_key_receives_the_event() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a")));
             stream.next();
-            stream.send(create(watchingAll()));
+            stream.send(createWatch(watchAllRequest()));
             stream.next();
 
             long revision = put("a", "1");
 
-            List<WatchResponse> told = List.of(stream.next(), stream.next());
-            assertThat(told).extracting(WatchResponse::getWatchId).containsExactlyInAnyOrder(0L, 1L);
-            assertThat(told)
+            List<WatchResponse> responses = List.of(stream.next(), stream.next());
+            assertThat(responses).extracting(WatchResponse::getWatchId).containsExactlyInAnyOrder(0L, 1L);
+            assertThat(responses)
                     .extracting(response -> response.getEvents(0).getKv().getModRevision())
                     .containsExactly(revision, revision);
         }
     }
 
     @Test
-    void who_asks_for_progress_is_told_up_to_where_everything_has_come() throws Exception {
+    void progress_request_returns_the_current_revision() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a")));
             stream.next();
             long revision = put("b", "1");
 
-            stream.send(askForProgress());
+            stream.send(progressRequest());
 
             WatchResponse progress = stream.next();
             assertThat(progress.getWatchId()).isEqualTo(-1);
@@ -130,11 +130,11 @@ class WatchStreamTest extends ConformanceTest {
     }
 
     @Test
-    void an_empty_key_is_the_first_one() throws Exception {
+    void watch_with_an_empty_key_starts_at_the_lowest_key() throws Exception {
         long revision = put("a", "1");
         try (var stream = etcd.watch()) {
-            stream.send(
-                    create(WatchCreateRequest.newBuilder().setRangeEnd(end()).setStartRevision(revision)));
+            stream.send(createWatch(
+                    WatchCreateRequest.newBuilder().setRangeEnd(prefixEnd()).setStartRevision(revision)));
             assertThat(stream.next().getCreated()).isTrue();
 
             assertThat(stream.next().getEvents(0).getKv().getModRevision()).isGreaterThanOrEqualTo(revision);
@@ -142,9 +142,9 @@ class WatchStreamTest extends ConformanceTest {
     }
 
     @Test
-    void a_client_that_sends_nothing_more_is_told_all_the_same() throws Exception {
+    void half_closed_watch_stream_still_receives_events() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a")));
             stream.halfClose();
             stream.next();
 
@@ -155,25 +155,25 @@ class WatchStreamTest extends ConformanceTest {
     }
 
     @Test
-    void where_nobody_watches_there_is_no_progress() throws Exception {
-        assumeTrue(etcd.release().has("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
+    void progress_request_without_watchers_gets_no_response() throws Exception {
+        assumeTrue(etcd.serverVersion().isAtLeast("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
         try (var stream = etcd.watch()) {
-            stream.send(askForProgress());
-            stream.send(create(watching("a")));
+            stream.send(progressRequest());
+            stream.send(createWatch(watchRequest("a")));
 
             assertThat(stream.next().getCreated()).isTrue();
         }
     }
 
     @Test
-    void a_watcher_of_the_future_holds_up_progress() throws Exception {
-        assumeTrue(etcd.release().has("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
+    void watcher_from_a_future_revision_suppresses_progress_responses() throws Exception {
+        assumeTrue(etcd.serverVersion().isAtLeast("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
         long revision = put("a", "1");
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setStartRevision(revision + 1_000_000_000)));
+            stream.send(createWatch(watchRequest("a").setStartRevision(revision + 1_000_000_000)));
             stream.next();
-            stream.send(askForProgress());
-            stream.send(create(watching("a")));
+            stream.send(progressRequest());
+            stream.send(createWatch(watchRequest("a")));
 
             assertThat(stream.next().getCreated()).isTrue();
         }

@@ -19,10 +19,10 @@ class WatchTest extends ConformanceTest {
     }
 
     @Test
-    void a_watcher_is_told_of_what_happens_after_it_was_made() throws Exception {
+    void watcher_receives_events_after_its_creation() throws Exception {
         long before = put("a", "1");
         try (var stream = etcd.watch()) {
-            stream.send(create(watchingAll()));
+            stream.send(createWatch(watchAllRequest()));
             WatchResponse created = stream.next();
             assertThat(created.getCreated()).isTrue();
             assertThat(created.getEventsList()).isEmpty();
@@ -39,13 +39,13 @@ class WatchTest extends ConformanceTest {
     }
 
     @Test
-    void a_deletion_has_a_key_and_a_revision_only() throws Exception {
+    void delete_event_contains_only_the_key_and_revision() throws Exception {
         put("a", "1");
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a")));
+            stream.send(createWatch(watchRequest("a")));
             stream.next();
 
-            long revision = etcd.delete(deleting("a")).getHeader().getRevision();
+            long revision = etcd.delete(deleteRequest("a")).getHeader().getRevision();
 
             Event event = stream.next().getEvents(0);
             assertThat(event.getType()).isEqualTo(EventType.DELETE);
@@ -58,17 +58,17 @@ class WatchTest extends ConformanceTest {
     }
 
     @Test
-    void what_was_there_before_comes_along_if_asked_for() throws Exception {
+    void watch_with_prev_kv_includes_previous_values() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setPrevKv(true)));
+            stream.send(createWatch(watchRequest("a").setPrevKv(true)));
             stream.next();
             put("a", "1");
             KeyValue first = get("a");
             put("a", "2");
             KeyValue second = get("a");
-            etcd.delete(deleting("a"));
+            etcd.delete(deleteRequest("a"));
 
-            List<Event> events = events(stream, 3);
+            List<Event> events = awaitEvents(stream, 3);
             assertThat(events.get(0).hasPrevKv()).isFalse();
             assertThat(events.get(1).getPrevKv()).isEqualTo(first);
             assertThat(events.get(2).getPrevKv()).isEqualTo(second);
@@ -76,67 +76,68 @@ class WatchTest extends ConformanceTest {
     }
 
     @Test
-    void what_is_filtered_is_not_told() throws Exception {
+    void filtered_event_types_are_not_delivered() throws Exception {
         try (var stream = etcd.watch()) {
-            stream.send(create(watching("a").setWatchId(1).addFilters(FilterType.NOPUT)));
+            stream.send(createWatch(watchRequest("a").setWatchId(1).addFilters(FilterType.NOPUT)));
             stream.next();
-            stream.send(create(watching("a").setWatchId(2).addFilters(FilterType.NODELETE)));
+            stream.send(createWatch(watchRequest("a").setWatchId(2).addFilters(FilterType.NODELETE)));
             stream.next();
             put("a", "1");
-            assertTold(stream.next(), 2, EventType.PUT);
+            assertSingleEvent(stream.next(), 2, EventType.PUT);
 
-            etcd.delete(deleting("a"));
-            assertTold(stream.next(), 1, EventType.DELETE);
+            etcd.delete(deleteRequest("a"));
+            assertSingleEvent(stream.next(), 1, EventType.DELETE);
 
             put("a", "1");
-            assertTold(stream.next(), 2, EventType.PUT);
+            assertSingleEvent(stream.next(), 2, EventType.PUT);
         }
     }
 
-    private static void assertTold(WatchResponse response, long watcher, EventType type) {
+    private static void assertSingleEvent(WatchResponse response, long watcher, EventType type) {
         assertThat(response.getWatchId()).isEqualTo(watcher);
         assertThat(response.getEventsList()).extracting(Event::getType).containsExactly(type);
     }
 
     @Test
-    void changes_of_one_revision_come_together_in_their_order() throws Exception {
+    void events_of_one_revision_arrive_in_order_in_one_message() throws Exception {
         put("c", "0");
         try (var stream = etcd.watch()) {
-            stream.send(create(watchingAll()));
+            stream.send(createWatch(watchAllRequest()));
             stream.next();
 
             etcd.txn(TxnRequest.newBuilder()
-                    .addSuccess(TxnTest.op(putting("b", "1")))
-                    .addSuccess(TxnTest.op(deleting("c")))
-                    .addSuccess(TxnTest.op(putting("a", "1"))));
+                    .addSuccess(TxnTest.toRequestOp(putRequest("b", "1")))
+                    .addSuccess(TxnTest.toRequestOp(deleteRequest("c")))
+                    .addSuccess(TxnTest.toRequestOp(putRequest("a", "1"))));
 
             assertThat(stream.next().getEventsList())
-                    .extracting(event -> name(event.getKv()))
+                    .extracting(event -> keyName(event.getKv()))
                     .containsExactly("b", "c", "a");
         }
     }
 
     @Test
-    void a_long_message_comes_in_parts_to_who_allows_it() throws Exception {
+    void large_watch_response_is_fragmented_if_the_watcher_allows_it() throws Exception {
         String large = "x".repeat(1 << 20);
         for (String name : List.of("a", "b", "c")) {
             put(name, large);
         }
         try (var stream = etcd.watch()) {
-            stream.send(create(watchingAll().setPrevKv(true).setFragment(true)));
+            stream.send(createWatch(watchAllRequest().setPrevKv(true).setFragment(true)));
             stream.next();
-            long revision =
-                    etcd.delete(deleting("").setRangeEnd(end())).getHeader().getRevision();
+            long revision = etcd.delete(deleteRequest("").setRangeEnd(prefixEnd()))
+                    .getHeader()
+                    .getRevision();
 
             List<String> names = new ArrayList<>();
             WatchResponse part = stream.next();
             assertThat(part.getFragment()).isTrue();
             while (part.getFragment()) {
                 assertThat(part.getHeader().getRevision()).isEqualTo(revision);
-                part.getEventsList().forEach(event -> names.add(name(event.getKv())));
+                part.getEventsList().forEach(event -> names.add(keyName(event.getKv())));
                 part = stream.next();
             }
-            part.getEventsList().forEach(event -> names.add(name(event.getKv())));
+            part.getEventsList().forEach(event -> names.add(keyName(event.getKv())));
             assertThat(names).containsExactly("a", "b", "c");
         }
     }

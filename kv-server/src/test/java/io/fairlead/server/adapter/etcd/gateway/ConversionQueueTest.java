@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that messages keep their order when they are converted to JSON on worker threads. */
 class ConversionQueueTest {
-    private static final int LONG = 1 << 20;
+    private static final int LARGE_MESSAGE_BYTES = 1 << 20;
 
-    private final Workers workers = new Workers();
+    private final FakeWorkerExecutor workers = new FakeWorkerExecutor();
     private final ConversionQueue conversions = new ConversionQueue(workers);
     private final List<String> sent = new ArrayList<>();
 
@@ -22,9 +22,9 @@ class ConversionQueueTest {
      * A fake of Vert.x's worker executor. A result normally arrives in a later event loop iteration, but arrives
      * immediately if the work finishes before the callback is attached.
      */
-    private static final class Workers implements WorkerExecutor {
-        private final List<Runnable> laterTurns = new ArrayList<>();
-        private boolean areQuick;
+    private static final class FakeWorkerExecutor implements WorkerExecutor {
+        private final List<Runnable> deferredTasks = new ArrayList<>();
+        private boolean completesImmediately;
 
         @Override
         public <T> Future<T> executeBlocking(Callable<T> work, boolean ordered) {
@@ -36,10 +36,10 @@ class ConversionQueueTest {
                     result.fail(e);
                 }
             };
-            if (areQuick) {
+            if (completesImmediately) {
                 finish.run();
             } else {
-                laterTurns.add(finish);
+                deferredTasks.add(finish);
             }
             return result.future();
         }
@@ -51,42 +51,42 @@ class ConversionQueueTest {
     }
 
     private void convert(String message) {
-        conversions.run(LONG, () -> message, text -> sent.add(text.result()));
+        conversions.run(LARGE_MESSAGE_BYTES, () -> message, text -> sent.add(text.result()));
     }
 
     @Test
-    void a_message_that_is_converted_at_once_does_not_pass_the_one_before() {
+    void fast_conversion_does_not_overtake_an_earlier_message() {
         convert("first");
-        workers.areQuick = true;
+        workers.completesImmediately = true;
         convert("second");
 
-        workers.laterTurns.forEach(Runnable::run);
+        workers.deferredTasks.forEach(Runnable::run);
 
         assertThat(sent).containsExactly("first", "second");
         assertThat(conversions.hasPending()).isFalse();
     }
 
     @Test
-    void the_end_of_a_stream_does_not_pass_its_last_message() {
+    void end_of_stream_does_not_overtake_the_last_message() {
         convert("last");
-        workers.areQuick = true;
+        workers.completesImmediately = true;
         conversions.afterPending(() -> sent.add("end"));
 
-        workers.laterTurns.forEach(Runnable::run);
+        workers.deferredTasks.forEach(Runnable::run);
 
         assertThat(sent).containsExactly("last", "end");
     }
 
     @Test
-    void what_is_begun_by_a_result_comes_behind_all_that_wait() {
-        conversions.run(LONG, () -> "first", text -> {
+    void conversion_started_by_a_callback_runs_after_all_queued_conversions() {
+        conversions.run(LARGE_MESSAGE_BYTES, () -> "first", text -> {
             convert("third");
             sent.add(text.result());
         });
-        workers.areQuick = true;
+        workers.completesImmediately = true;
         convert("second");
 
-        workers.laterTurns.forEach(Runnable::run);
+        workers.deferredTasks.forEach(Runnable::run);
 
         assertThat(sent).containsExactly("first", "second", "third");
     }

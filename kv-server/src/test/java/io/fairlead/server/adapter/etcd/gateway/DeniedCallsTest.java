@@ -37,7 +37,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.WatchCreateRequest;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.Calls;
+import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.proto.health.HealthCheckRequest;
@@ -74,7 +74,7 @@ import org.junit.jupiter.api.Test;
  */
 class DeniedCallsTest {
     private static final long LEASE = 77;
-    private static final String NAMELESS = "etcdserver: user name is empty";
+    private static final String USER_NAME_EMPTY = "etcdserver: user name is empty";
     private static final String DENIED = "etcdserver: permission denied";
     private static final String INVALID_TOKEN = "etcdserver: invalid auth token";
 
@@ -125,16 +125,16 @@ class DeniedCallsTest {
                     LeaseGrantRequest.newBuilder().setTTL(60).build()));
 
     private static TestMember member;
-    private static Calls calls;
-    private static Calls root;
-    private static String small;
+    private static GrpcTestClient calls;
+    private static GrpcTestClient root;
+    private static String unprivilegedToken;
     private static Map<String, MethodDescriptor> methods;
 
     @BeforeAll
-    static void enable() throws Exception {
+    static void startWithAuth() throws Exception {
         member = new TestMember();
-        calls = new Calls("127.0.0.1:" + member.port());
-        methods = methods();
+        calls = new GrpcTestClient("127.0.0.1:" + member.port());
+        methods = listMethods();
         call(
                 calls,
                 "Lease/LeaseGrant",
@@ -164,8 +164,8 @@ class DeniedCallsTest {
                         .build(),
                 AuthUserGrantRoleResponse.getDefaultInstance());
         call(calls, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance(), AuthEnableResponse.getDefaultInstance());
-        root = calls.withToken(signIn("root"));
-        small = signIn("small");
+        root = calls.withToken(authenticateAs("root"));
+        unprivilegedToken = authenticateAs("small");
     }
 
     @AfterAll
@@ -174,11 +174,12 @@ class DeniedCallsTest {
         member.close();
     }
 
-    private static <Q extends Message, A extends Message> A call(Calls user, String method, Q request, A response) {
+    private static <Q extends Message, A extends Message> A call(
+            GrpcTestClient user, String method, Q request, A response) {
         return user.call("etcdserverpb." + method, request, response);
     }
 
-    private static String signIn(String name) {
+    private static String authenticateAs(String name) {
         return call(
                         calls,
                         "Auth/Authenticate",
@@ -191,16 +192,16 @@ class DeniedCallsTest {
     }
 
     /** Returns the methods of all services that the server lists through gRPC reflection. */
-    private static Map<String, MethodDescriptor> methods() throws Exception {
+    private static Map<String, MethodDescriptor> listMethods() throws Exception {
         Map<String, ServiceDescriptor> known = new HashMap<>();
-        for (Message one : new Message[] {
+        for (Message message : new Message[] {
             RangeRequest.getDefaultInstance(),
             LockRequest.getDefaultInstance(),
             LeaderRequest.getDefaultInstance(),
             HealthCheckRequest.getDefaultInstance(),
             ServerReflectionRequest.getDefaultInstance()
         }) {
-            one.getDescriptorForType()
+            message.getDescriptorForType()
                     .getFile()
                     .getServices()
                     .forEach(service -> known.put(service.getFullName(), service));
@@ -233,7 +234,7 @@ class DeniedCallsTest {
         return found;
     }
 
-    private static Message request(String name, MethodDescriptor method) {
+    private static Message sampleRequest(String name, MethodDescriptor method) {
         Message known = REQUESTS.get(name);
         if (known != null) {
             return known;
@@ -255,20 +256,20 @@ class DeniedCallsTest {
         return request.build();
     }
 
-    private static boolean isIn(Map<String, String> list, String method) {
+    private static boolean isListed(Map<String, String> list, String method) {
         return list.keySet().stream().anyMatch(method::startsWith);
     }
 
     /** Calls a method, and returns its first response or its error as text. */
-    private static String answer(Calls user, String name, MethodDescriptor method) {
-        Message request = request(name, method);
+    private static String callAndDescribe(GrpcTestClient user, String name, MethodDescriptor method) {
+        Message request = sampleRequest(name, method);
         Message response = DynamicMessage.getDefaultInstance(method.getOutputType());
         try {
             if (method.isClientStreaming()) {
                 try (TestMember.Stream<Message, Message> stream = user.open(name, request, response)) {
                     stream.send(request);
                     stream.halfClose();
-                    return String.valueOf(stream.first());
+                    return String.valueOf(stream.firstResponseOrStatus());
                 }
             }
             if (method.isServerStreaming()) {
@@ -277,102 +278,106 @@ class DeniedCallsTest {
             }
             return String.valueOf(user.call(name, request, response));
         } catch (StatusRuntimeException e) {
-            return text(e.getStatus());
+            return describeStatus(e.getStatus());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
     }
 
-    private static String text(Status status) {
+    private static String describeStatus(Status status) {
         return String.valueOf(status.getDescription());
     }
 
     /** Calls every method, and returns the names of those that do not fail with the expected error. */
-    private static Set<String> open(Calls user, String refusal) {
+    private static Set<String> methodsNotRejected(GrpcTestClient user, String expectedError) {
         Set<String> open = new TreeSet<>();
         methods.forEach((name, method) -> {
-            if (!answer(user, name, method).contains(refusal)) {
+            if (!callAndDescribe(user, name, method).contains(expectedError)) {
                 open.add(name);
             }
         });
         return open;
     }
 
-    private static Set<String> named(Map<String, String> list, Map<String, String> other) {
+    private static Set<String> methodsListedIn(Map<String, String> list, Map<String, String> other) {
         Set<String> names = new TreeSet<>();
         methods.keySet().stream()
-                .filter(name -> isIn(list, name) || isIn(other, name))
+                .filter(name -> isListed(list, name) || isListed(other, name))
                 .forEach(names::add);
         return names;
     }
 
     @Test
-    void a_method_answers_nobody_who_has_not_said_who_it_is() {
-        assertThat(open(calls, NAMELESS)).isEqualTo(named(OPEN_TO_ALL, Map.of()));
+    void non_public_methods_reject_unauthenticated_calls() {
+        assertThat(methodsNotRejected(calls, USER_NAME_EMPTY)).isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
     }
 
     @Test
-    void a_method_answers_nobody_whose_token_is_cut_off() {
-        Calls forger = calls.withToken(small.substring(0, small.length() / 2));
+    void non_public_methods_reject_a_truncated_token() {
+        GrpcTestClient forger = calls.withToken(unprivilegedToken.substring(0, unprivilegedToken.length() / 2));
 
-        assertThat(open(forger, INVALID_TOKEN)).isEqualTo(named(OPEN_TO_ALL, Map.of()));
+        assertThat(methodsNotRejected(forger, INVALID_TOKEN)).isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
     }
 
     @Test
-    void a_method_or_path_answers_nobody_whose_token_has_expired() throws Exception {
-        try (TestMember brief = new TestMember("--auth-token-ttl=1");
-                Calls nobody = new Calls("127.0.0.1:" + brief.port())) {
-            HttpTester http = new HttpTester(brief.port());
-            AdapterSupport.enableUsers(http);
+    void non_public_methods_and_gateway_paths_reject_an_expired_token() throws Exception {
+        try (TestMember shortTtlMember = new TestMember("--auth-token-ttl=1");
+                GrpcTestClient anonymous = new GrpcTestClient("127.0.0.1:" + shortTtlMember.port())) {
+            HttpTester http = new HttpTester(shortTtlMember.port());
+            AdapterSupport.enableAuthentication(http);
             String token = AdapterSupport.expiredToken(http);
-            assertThat(open(nobody.withToken(token), INVALID_TOKEN)).isEqualTo(named(OPEN_TO_ALL, Map.of()));
+            assertThat(methodsNotRejected(anonymous.withToken(token), INVALID_TOKEN))
+                    .isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
             for (Map.Entry<String, String> route : GatewayRoutes.all().entrySet()) {
                 String body = JsonFormat.printer()
-                        .print(request(route.getValue(), requireNonNull(methods.get(route.getValue()))));
-                assertThat(post(brief, route.getKey(), body, token).contains(INVALID_TOKEN))
+                        .print(sampleRequest(route.getValue(), requireNonNull(methods.get(route.getValue()))));
+                assertThat(post(shortTtlMember, route.getKey(), body, token).contains(INVALID_TOKEN))
                         .as(route.getKey())
-                        .isNotEqualTo(isIn(OPEN_TO_ALL, route.getValue()));
+                        .isNotEqualTo(isListed(OPEN_TO_ALL, route.getValue()));
             }
         }
     }
 
     @Test
-    void a_method_answers_no_user_without_the_role_for_it() {
-        assertThat(open(calls.withToken(small), DENIED)).isEqualTo(named(OPEN_TO_ALL, OPEN_TO_USERS));
+    void restricted_methods_reject_a_user_without_roles() {
+        assertThat(methodsNotRejected(calls.withToken(unprivilegedToken), DENIED))
+                .isEqualTo(methodsListedIn(OPEN_TO_ALL, OPEN_TO_USERS));
     }
 
     @Test
-    void every_path_of_the_gateway_is_the_same_door() throws Exception {
+    void gateway_paths_enforce_the_same_authorization_as_grpc() throws Exception {
         Set<String> open = new HashSet<>();
         for (Map.Entry<String, String> route : GatewayRoutes.all().entrySet()) {
             MethodDescriptor method = methods.get(route.getValue());
             assertThat(method).as(route.getKey()).isNotNull();
             if (method != null) {
-                String body = JsonFormat.printer().print(request(route.getValue(), method));
-                if (!post(member, route.getKey(), body, null).contains(NAMELESS)
-                        || !post(member, route.getKey(), body, small + "x").contains(INVALID_TOKEN)
-                        || !post(member, route.getKey(), body, small).contains(DENIED)) {
+                String body = JsonFormat.printer().print(sampleRequest(route.getValue(), method));
+                if (!post(member, route.getKey(), body, null).contains(USER_NAME_EMPTY)
+                        || !post(member, route.getKey(), body, unprivilegedToken + "x")
+                                .contains(INVALID_TOKEN)
+                        || !post(member, route.getKey(), body, unprivilegedToken)
+                                .contains(DENIED)) {
                     open.add(route.getValue());
                 }
             }
         }
 
         assertThat(open)
-                .isSubsetOf(named(OPEN_TO_ALL, OPEN_TO_USERS))
+                .isSubsetOf(methodsListedIn(OPEN_TO_ALL, OPEN_TO_USERS))
                 .doesNotContain("etcdserverpb.KV/Range", "etcdserverpb.Watch/Watch");
-        assertThat(answer(root, "etcdserverpb.KV/Range", requireNonNull(methods.get("etcdserverpb.KV/Range"))))
+        assertThat(callAndDescribe(root, "etcdserverpb.KV/Range", requireNonNull(methods.get("etcdserverpb.KV/Range"))))
                 .as("nothing was changed by all this")
                 .contains("kvs");
     }
 
     /** Browsers cannot set WebSocket headers, so they send the token as a subprotocol. */
     @Test
-    void a_web_socket_shows_its_token_as_a_protocol() throws Exception {
-        assertThat(watchOverWebSocket(signIn("root")))
+    void web_socket_authenticates_with_a_token_in_the_subprotocol() throws Exception {
+        assertThat(watchOverWebSocket(authenticateAs("root")))
                 .contains("\"created\":true")
                 .doesNotContain("canceled");
-        assertThat(watchOverWebSocket(small)).contains("canceled").contains(DENIED);
+        assertThat(watchOverWebSocket(unprivilegedToken)).contains("canceled").contains(DENIED);
     }
 
     private static String watchOverWebSocket(String token) throws Exception {
@@ -389,9 +394,9 @@ class DeniedCallsTest {
                 })
                 .get(60, TimeUnit.SECONDS);
         socket.sendText("{\"create_request\":{\"key\":\"eA==\"}}", true).get(60, TimeUnit.SECONDS);
-        String answer = first.get(60, TimeUnit.SECONDS);
+        String response = first.get(60, TimeUnit.SECONDS);
         socket.abort();
-        return answer;
+        return response;
     }
 
     private static String post(TestMember member, String path, String body, @Nullable String token) throws Exception {

@@ -3,7 +3,7 @@ package io.fairlead.server.adapter.etcd.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fairlead.server.OneMember;
+import io.fairlead.server.InProcessMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -29,11 +29,11 @@ class JsonGatewayTest {
     private static final int MAX_REQUEST_BYTES = 64 * 1024;
     private static final Pattern IDS = Pattern.compile("\"(cluster_id|member_id|raft_term)\":\"\\d+\",?");
 
-    private static OneMember member;
+    private static InProcessMember member;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        member = new OneMember(directory, "--cors=*", "--max-request-bytes=" + MAX_REQUEST_BYTES);
+        member = new InProcessMember(directory, "--cors=*", "--max-request-bytes=" + MAX_REQUEST_BYTES);
     }
 
     @AfterAll
@@ -55,7 +55,7 @@ class JsonGatewayTest {
      * {@code target/gateway.txt}.
      */
     @Test
-    void requests_are_answered_as_etcd_answers_them(@TempDir Path directory) throws Exception {
+    void responses_match_the_transcript_recorded_against_etcd(@TempDir Path directory) throws Exception {
         List<String> recorded;
         try (InputStream in =
                 Objects.requireNonNull(JsonGatewayTest.class.getResourceAsStream("/gateway/transcript.txt"))) {
@@ -65,11 +65,11 @@ class JsonGatewayTest {
         }
         String etcd = System.getProperty("gateway.record");
         if (etcd != null) {
-            Files.write(Path.of("target/gateway.txt"), repeat(recorded, etcd));
+            Files.write(Path.of("target/gateway.txt"), replayTranscript(recorded, etcd));
             return;
         }
-        try (OneMember fresh = new OneMember(directory)) {
-            assertThat(repeat(recorded, fresh.url())).isEqualTo(recorded);
+        try (InProcessMember fresh = new InProcessMember(directory)) {
+            assertThat(replayTranscript(recorded, fresh.url())).isEqualTo(recorded);
         }
     }
 
@@ -77,32 +77,32 @@ class JsonGatewayTest {
      * Replays a transcript and returns the new one. Lines that start with a slash are requests, each followed by its
      * response.
      */
-    private static List<String> repeat(List<String> recorded, String url) throws IOException {
-        List<String> now = new ArrayList<>();
+    private static List<String> replayTranscript(List<String> recorded, String url) throws IOException {
+        List<String> actual = new ArrayList<>();
         for (String line : recorded) {
             if (line.startsWith("/")) {
                 String[] pathAndBody = line.split(" ", 2);
-                now.add(line);
-                now.add(answer(url + pathAndBody[0], pathAndBody[1]));
+                actual.add(line);
+                actual.add(postAndNormalize(url + pathAndBody[0], pathAndBody[1]));
             }
         }
-        return now;
+        return actual;
     }
 
     /**
      * Posts a request, and returns the status and body without cluster-specific IDs. Avoids the JDK's
      * {@code HttpClient}, which fails on etcd's HTTP trailers.
      */
-    private static String answer(String url, String body) throws IOException {
+    private static String postAndNormalize(String url, String body) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();
         connection.setDoOutput(true);
         connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            String answer = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            String response = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return status + " "
-                    + IDS.matcher(answer)
+                    + IDS.matcher(response)
                             .replaceAll("")
                             .replace(",\"details\":[]", "")
                             .replace(",}", "}");
@@ -110,7 +110,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void a_put_that_worked_does_not_say_error_and_needs_no_content_type() throws Exception {
+    void put_without_a_content_type_succeeds_and_has_no_error_field() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port())) {
             String body = "{\"value\":\"aW5pdF9kaXI=\",\"key\":\"L2FwaXNpeC9yb3V0ZXMv\"}";
             socket.getOutputStream()
@@ -126,7 +126,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void bytes_may_lack_their_padding_or_be_fit_for_addresses() throws Exception {
+    void unpadded_and_url_safe_base64_are_accepted() throws Exception {
         put("~~~?", "found");
 
         for (String key : List.of("fn5+Pw==", "fn5+Pw", "fn5-Pw==", "fn5-Pw")) {
@@ -138,7 +138,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void old_names_of_the_api_mean_the_same() throws Exception {
+    void v3alpha_and_v3beta_paths_are_aliases_of_v3() throws Exception {
         put("old", "name");
 
         for (String root : List.of("/v3", "/v3beta", "/v3alpha")) {
@@ -148,19 +148,19 @@ class JsonGatewayTest {
     }
 
     @Test
-    void what_is_not_served_says_so() throws Exception {
+    void unknown_path_returns_404_and_get_returns_501() throws Exception {
         assertThat(member.post("/v3/no/such", "{}").statusCode()).isEqualTo(404);
         assertThat(member.get("/v3/kv/range").statusCode()).isEqualTo(501);
         assertThat(member.get("/v3/kv/range").body()).contains("\"code\":12");
     }
 
     @Test
-    void pages_of_other_sites_may_call() throws Exception {
-        HttpResponse<String> asked = member.send("OPTIONS", "/v3/kv/range", "");
+    void wildcard_cors_allows_all_origins() throws Exception {
+        HttpResponse<String> preflight = member.send("OPTIONS", "/v3/kv/range", "");
 
-        assertThat(asked.statusCode()).isEqualTo(200);
-        assertThat(asked.body()).isEmpty();
-        for (HttpResponse<String> response : List.of(asked, put("a", "b"), member.get("/version"))) {
+        assertThat(preflight.statusCode()).isEqualTo(200);
+        assertThat(preflight.body()).isEmpty();
+        for (HttpResponse<String> response : List.of(preflight, put("a", "b"), member.get("/version"))) {
             assertThat(response.headers().firstValue("access-control-allow-origin"))
                     .hasValue("*");
             assertThat(response.headers().firstValue("access-control-allow-headers"))
@@ -169,7 +169,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void a_request_beyond_the_limit_is_refused_and_its_connection_goes_on() throws Exception {
+    void oversized_request_is_rejected_and_later_requests_succeed() throws Exception {
         assertThat(put("large", "x".repeat(MAX_REQUEST_BYTES)).body()).contains("etcdserver: request is too large");
         assertThat(put("larger", "x".repeat(MAX_REQUEST_BYTES + (1 << 20))).statusCode())
                 .isEqualTo(429);
@@ -178,7 +178,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void a_long_range_comes_whole() throws Exception {
+    void large_range_is_returned_completely() throws Exception {
         for (int i = 0; i < 60; i++) {
             put("long/" + (char) ('0' + i), "v".repeat(30_000));
         }
@@ -195,7 +195,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void a_call_ends_when_its_client_waits_no_longer() throws Exception {
+    void call_fails_with_504_when_its_grpc_timeout_expires() throws Exception {
         String lock = "{\"name\":\"" + base64("deadline") + "\"}";
         assertThat(member.post("/v3/lock/lock", lock).statusCode()).isEqualTo(200);
         HttpURLConnection waiting = (HttpURLConnection)
@@ -209,14 +209,14 @@ class JsonGatewayTest {
                 .contains("\"error\":\"context deadline exceeded\"", "\"code\":4");
     }
 
-    private static void awaitWaiting(int count) {
+    private static void awaitLockQueueLength(int count) {
         String range = "{\"key\":\"" + base64("queue/") + "\",\"range_end\":\"" + base64("queue0") + "\"}";
         await().untilAsserted(() ->
                 assertThat(member.post("/v3/kv/range", range).body()).contains("\"count\":\"" + count + "\""));
     }
 
     @Test
-    void a_client_that_goes_away_gives_up_its_place_in_the_queue_for_a_lock() throws Exception {
+    void disconnected_client_leaves_the_lock_queue() throws Exception {
         String lock = "{\"name\":\"" + base64("queue") + "\"}";
         assertThat(member.post("/v3/lock/lock", lock).statusCode()).isEqualTo(200);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port())) {
@@ -224,9 +224,9 @@ class JsonGatewayTest {
                     .write(("POST /v3/lock/lock HTTP/1.1\r\nHost: x\r\nContent-Length: " + lock.length() + "\r\n\r\n"
                                     + lock)
                             .getBytes(StandardCharsets.US_ASCII));
-            awaitWaiting(2);
+            awaitLockQueueLength(2);
         }
 
-        awaitWaiting(1);
+        awaitLockQueueLength(1);
     }
 }

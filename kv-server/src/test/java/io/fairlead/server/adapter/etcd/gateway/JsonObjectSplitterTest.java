@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests splitting a byte stream into JSON objects, regardless of packet boundaries. */
 class JsonObjectSplitterTest {
-    private static List<String> cut(String text, int packetBytes, int maxBytes) throws InvalidInputException {
+    private static List<String> splitIntoObjects(String text, int packetBytes, int maxBytes)
+            throws InvalidInputException {
         JsonObjectSplitter objects = new JsonObjectSplitter(maxBytes);
         Buffer all = Buffer.buffer(text);
         List<String> found = new ArrayList<>();
@@ -26,31 +27,34 @@ class JsonObjectSplitterTest {
     }
 
     @Test
-    void objects_are_found_wherever_packets_end() throws InvalidInputException {
+    void json_objects_are_split_correctly_for_any_packet_size() throws InvalidInputException {
         String[] objects = {"{}", "{\"a\":{\"b\":[1,{}]}}", "{\"c\":\"}{\\\\\\\"}ä\"}", "{ \"d\" : [ \"]\" ] }"};
         for (int packetBytes = 1; packetBytes < 80; packetBytes++) {
-            assertThat(cut(" \n" + String.join("\r\n", objects) + "\t", packetBytes, 100))
+            assertThat(splitIntoObjects(" \n" + String.join("\r\n", objects) + "\t", packetBytes, 100))
                     .as("%s bytes a packet", packetBytes)
                     .containsExactly(objects);
-            assertThat(cut(String.join("", objects), packetBytes, 100)).containsExactly(objects);
+            assertThat(splitIntoObjects(String.join("", objects), packetBytes, 100))
+                    .containsExactly(objects);
         }
     }
 
     @Test
-    void what_is_no_object_is_refused_at_once() {
+    void input_that_is_not_a_json_object_is_rejected() {
         for (String text : List.of("x", "1", "\"{}\"", "}", "{}]", "[".repeat(101))) {
-            assertThatThrownBy(() -> cut(text, 100, 1000)).as(text).isInstanceOf(InvalidInputException.class);
+            assertThatThrownBy(() -> splitIntoObjects(text, 100, 1000))
+                    .as(text)
+                    .isInstanceOf(InvalidInputException.class);
         }
     }
 
     @Test
-    void an_object_may_be_as_large_as_said_and_no_larger() throws InvalidInputException {
+    void object_above_the_size_limit_is_rejected() throws InvalidInputException {
         String object = "{\"a\":\"" + "x".repeat(93) + "\"}";
 
-        assertThat(cut(object + object, 7, object.length())).containsExactly(object, object);
-        assertThatThrownBy(() -> cut(object, 7, object.length() - 1))
+        assertThat(splitIntoObjects(object + object, 7, object.length())).containsExactly(object, object);
+        assertThatThrownBy(() -> splitIntoObjects(object, 7, object.length() - 1))
                 .isInstanceOfSatisfying(
                         InvalidInputException.class,
-                        refused -> assertThat(refused.isTooLarge()).isTrue());
+                        rejected -> assertThat(rejected.isTooLarge()).isTrue());
     }
 }

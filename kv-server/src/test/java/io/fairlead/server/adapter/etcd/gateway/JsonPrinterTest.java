@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that printing a message as JSON in chunks gives the same text as printing it at once. */
 class JsonPrinterTest {
-    private static String printed(Message message, int partLength) throws IOException {
+    private static String printInChunks(Message message, int partLength) throws IOException {
         JsonPrinter printer = new JsonPrinter(message.getDefaultInstanceForType(), message.toByteArray());
         StringBuilder text = new StringBuilder();
         while (!printer.isDone()) {
@@ -27,7 +27,7 @@ class JsonPrinterTest {
         return text.toString();
     }
 
-    private static KeyValue keyValue(Random random) {
+    private static KeyValue randomKeyValue(Random random) {
         byte[] value = new byte[random.nextInt(40)];
         random.nextBytes(value);
         return KeyValue.newBuilder()
@@ -38,7 +38,7 @@ class JsonPrinterTest {
                 .build();
     }
 
-    private static List<Message> messages(Random random) {
+    private static List<Message> randomMessages(Random random) {
         ResponseHeader header = ResponseHeader.newBuilder()
                 .setClusterId(random.nextLong())
                 .setRevision(random.nextInt(2))
@@ -49,7 +49,7 @@ class JsonPrinterTest {
                 LeaseTimeToLiveResponse.newBuilder().setID(random.nextLong()).setTTL(-1);
         StatusResponse.Builder status = StatusResponse.newBuilder();
         for (int count = random.nextInt(5); count > 0; count--) {
-            KeyValue keyValue = keyValue(random);
+            KeyValue keyValue = randomKeyValue(random);
             range.addKvs(keyValue);
             watch.addEvents(Event.newBuilder().setTypeValue(random.nextInt(2)).setKv(keyValue));
             lease.addKeys(keyValue.getKey());
@@ -66,11 +66,11 @@ class JsonPrinterTest {
     }
 
     @Test
-    void parts_of_any_length_are_the_whole() throws IOException {
+    void chunked_output_equals_unchunked_output_for_any_chunk_size() throws IOException {
         Random random = new Random(1);
         for (int round = 0; round < 200; round++) {
-            for (Message message : messages(random)) {
-                assertThat(printed(message, 1 + random.nextInt(100)))
+            for (Message message : randomMessages(random)) {
+                assertThat(printInChunks(message, 1 + random.nextInt(100)))
                         .as("round %s", round)
                         .isEqualTo(ProtoJson.print(message));
             }
@@ -78,13 +78,13 @@ class JsonPrinterTest {
     }
 
     @Test
-    void what_a_newer_version_has_added_is_left_out() throws IOException {
+    void unknown_protobuf_fields_are_omitted() throws IOException {
         ByteString newer = RangeResponse.newBuilder()
                 .setCount(3)
                 .build()
                 .toByteString()
                 .concat(ByteString.copyFrom(new byte[] {(byte) 0xb8, 0x3f, 5}));
 
-        assertThat(printed(RangeResponse.parseFrom(newer), 1000)).isEqualTo("{\"count\":\"3\"}");
+        assertThat(printInChunks(RangeResponse.parseFrom(newer), 1000)).isEqualTo("{\"count\":\"3\"}");
     }
 }

@@ -40,38 +40,38 @@ import org.junit.jupiter.api.Test;
 /** Tests the wire format of streaming calls through the JSON gateway, using a fake Watch method. */
 class StreamingJsonCallTest {
     private final Vertx vertx = Vertx.vertx();
-    private final BlockingQueue<Stream> opened = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ServerCall> opened = new LinkedBlockingQueue<>();
     private HttpServer server;
 
     /** The server side of one streaming call. */
-    private static final class Stream implements Requests<WatchRequest> {
+    private static final class ServerCall implements Requests<WatchRequest> {
         private final Responses responses;
-        private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
-        Stream(Responses responses) {
+        ServerCall(Responses responses) {
             this.responses = responses;
         }
 
         @Override
         public void next(WatchRequest request) {
-            heard.add(request.getCreateRequest().getKey().toStringUtf8());
+            events.add(request.getCreateRequest().getKey().toStringUtf8());
         }
 
         @Override
         public void end() {
-            heard.add("end");
+            events.add("end");
         }
 
         @Override
         public void closed() {
-            heard.add("closed");
+            events.add("closed");
         }
 
-        String hears() throws InterruptedException {
-            return String.valueOf(heard.poll(60, TimeUnit.SECONDS));
+        String nextEvent() throws InterruptedException {
+            return String.valueOf(events.poll(60, TimeUnit.SECONDS));
         }
 
-        void tell(int valueBytes, long revision) {
+        void sendEvent(int valueBytes, long revision) {
             KeyValue keyValue = KeyValue.newBuilder()
                     .setValue(ByteString.copyFrom(new byte[valueBytes]))
                     .setModRevision(revision)
@@ -93,11 +93,11 @@ class StreamingJsonCallTest {
                 WatchRequest.getDefaultInstance(),
                 WatchResponse.getDefaultInstance(),
                 (caller, responses) -> {
-                    Stream stream = new Stream(responses);
+                    ServerCall stream = new ServerCall(responses);
                     opened.add(stream);
                     return stream;
                 });
-        server = get(vertx.createHttpServer()
+        server = awaitResult(vertx.createHttpServer()
                 .requestHandler(
                         new Gateway(rpcs, ClientMemory.of(MemoryBudget.forHeap()), Admission.EVERYBODY, 1 << 20))
                 .listen(0, "127.0.0.1"));
@@ -105,32 +105,32 @@ class StreamingJsonCallTest {
 
     @AfterEach
     void stop() throws Exception {
-        get(vertx.close());
+        awaitResult(vertx.close());
     }
 
-    private static <T> T get(Future<T> future) throws Exception {
+    private static <T> T awaitResult(Future<T> future) throws Exception {
         return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    private Stream opened() throws InterruptedException {
-        Stream stream = opened.poll(60, TimeUnit.SECONDS);
+    private ServerCall awaitServerCall() throws InterruptedException {
+        ServerCall stream = opened.poll(60, TimeUnit.SECONDS);
         assertThat(stream).isNotNull();
         return stream;
     }
 
     /** A raw HTTP client that reads the response headers and then each chunk separately. */
-    private final class Wire implements AutoCloseable {
+    private final class RawHttpClient implements AutoCloseable {
         private final Socket socket = new Socket();
         private final BufferedReader in;
 
-        Wire(String body) throws IOException {
+        RawHttpClient(String body) throws IOException {
             socket.setReceiveBufferSize(64 << 10);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.actualPort()));
             socket.setSoTimeout(60_000);
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
             write("POST /v3/watch HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
             if (!body.isEmpty()) {
-                chunk(body);
+                writeChunk(body);
             }
         }
 
@@ -138,7 +138,7 @@ class StreamingJsonCallTest {
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
         }
 
-        void chunk(String text) throws IOException {
+        void writeChunk(String text) throws IOException {
             write(Integer.toHexString(text.length()) + "\r\n" + text + "\r\n");
         }
 
@@ -146,7 +146,7 @@ class StreamingJsonCallTest {
             write("0\r\n\r\n");
         }
 
-        String status() throws IOException {
+        String readStatusLine() throws IOException {
             String status = in.readLine();
             String header = in.readLine();
             while (!header.isEmpty()) {
@@ -170,42 +170,42 @@ class StreamingJsonCallTest {
         }
     }
 
-    private static String create(String key) {
+    private static String createWatchJson(String key) {
         return "{\"create_request\":{\"key\":\""
                 + java.util.Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)) + "\"}}";
     }
 
     @Test
-    void a_stream_goes_on_when_its_client_has_asked_for_all_it_wants() throws Exception {
-        try (Wire wire = new Wire(create("a") + create("b") + "\n{\"create_")) {
-            Stream stream = opened();
-            assertThat(stream.hears()).isEqualTo("a");
-            assertThat(stream.hears()).isEqualTo("b");
-            wire.chunk(create("c").substring(9));
-            wire.endBody();
-            assertThat(stream.hears()).isEqualTo("c");
-            assertThat(stream.hears()).isEqualTo("end");
+    void responses_continue_after_the_request_body_ends() throws Exception {
+        try (RawHttpClient client = new RawHttpClient(createWatchJson("a") + createWatchJson("b") + "\n{\"create_")) {
+            ServerCall stream = awaitServerCall();
+            assertThat(stream.nextEvent()).isEqualTo("a");
+            assertThat(stream.nextEvent()).isEqualTo("b");
+            client.writeChunk(createWatchJson("c").substring(9));
+            client.endBody();
+            assertThat(stream.nextEvent()).isEqualTo("c");
+            assertThat(stream.nextEvent()).isEqualTo("end");
 
-            stream.tell(1, 7);
+            stream.sendEvent(1, 7);
 
-            assertThat(wire.status()).isEqualTo("HTTP/1.1 200 OK");
-            assertThat(wire.nextChunk())
+            assertThat(client.readStatusLine()).isEqualTo("HTTP/1.1 200 OK");
+            assertThat(client.nextChunk())
                     .isEqualTo(
                             "{\"result\":{\"watch_id\":\"7\",\"events\":[{\"kv\":{\"mod_revision\":\"7\",\"value\":\"AA==\"}}]}}\n");
         }
     }
 
     @Test
-    void every_message_is_a_line_and_a_chunk_in_the_order_of_sending() throws Exception {
-        try (Wire wire = new Wire(create("a"))) {
-            Stream stream = opened();
+    void each_message_is_sent_in_order_as_one_line_in_one_chunk() throws Exception {
+        try (RawHttpClient client = new RawHttpClient(createWatchJson("a"))) {
+            ServerCall stream = awaitServerCall();
             for (int revision = 1; revision <= 60; revision++) {
-                stream.tell(revision % 7 == 0 ? 100_000 : 1, revision);
+                stream.sendEvent(revision % 7 == 0 ? 100_000 : 1, revision);
             }
 
-            wire.status();
+            client.readStatusLine();
             for (int revision = 1; revision <= 60; revision++) {
-                assertThat(wire.nextChunk())
+                assertThat(client.nextChunk())
                         .startsWith("{\"result\":{\"watch_id\":\"" + revision + "\"")
                         .endsWith("}}\n");
             }
@@ -213,67 +213,67 @@ class StreamingJsonCallTest {
     }
 
     @Test
-    void a_client_that_goes_away_ends_its_stream() throws Exception {
-        Stream stream;
-        try (Wire wire = new Wire(create("a"))) {
-            stream = opened();
-            assertThat(stream.hears()).isEqualTo("a");
-            stream.tell(1, 1);
-            wire.status();
+    void client_disconnect_closes_the_stream() throws Exception {
+        ServerCall stream;
+        try (RawHttpClient client = new RawHttpClient(createWatchJson("a"))) {
+            stream = awaitServerCall();
+            assertThat(stream.nextEvent()).isEqualTo("a");
+            stream.sendEvent(1, 1);
+            client.readStatusLine();
         }
 
-        assertThat(stream.hears()).isEqualTo("closed");
+        assertThat(stream.nextEvent()).isEqualTo("closed");
     }
 
     @Test
-    void a_stream_that_fails_says_so_in_the_words_of_both_generations() throws Exception {
-        try (Wire wire = new Wire(create("a"))) {
-            Stream stream = opened();
-            assertThat(stream.hears()).isEqualTo("a");
-            stream.tell(1, 1);
+    void stream_error_has_the_fields_of_both_old_and_new_gateway_formats() throws Exception {
+        try (RawHttpClient client = new RawHttpClient(createWatchJson("a"))) {
+            ServerCall stream = awaitServerCall();
+            assertThat(stream.nextEvent()).isEqualTo("a");
+            stream.sendEvent(1, 1);
             stream.responses.fail(new RpcError(Code.UNAVAILABLE, "etcdserver: no leader"));
 
-            assertThat(wire.status()).isEqualTo("HTTP/1.1 200 OK");
-            wire.nextChunk();
-            assertThat(wire.nextChunk())
+            assertThat(client.readStatusLine()).isEqualTo("HTTP/1.1 200 OK");
+            client.nextChunk();
+            assertThat(client.nextChunk())
                     .isEqualTo("{\"error\":{\"code\":14,\"message\":\"etcdserver: no leader\",\"details\":[],"
                             + "\"grpc_code\":14,\"http_code\":503,\"http_status\":\"Service Unavailable\"}}\n");
-            assertThat(wire.nextChunk()).isEmpty();
-            assertThat(stream.hears()).isEqualTo("closed");
+            assertThat(client.nextChunk()).isEmpty();
+            assertThat(stream.nextEvent()).isEqualTo("closed");
         }
-        try (Wire wire = new Wire(create("b"))) {
-            opened().responses.fail(new RpcError(Code.UNAVAILABLE, "etcdserver: no leader"));
+        try (RawHttpClient client = new RawHttpClient(createWatchJson("b"))) {
+            awaitServerCall().responses.fail(new RpcError(Code.UNAVAILABLE, "etcdserver: no leader"));
 
-            assertThat(wire.status()).isEqualTo("HTTP/1.1 503 Service Unavailable");
-        }
-    }
-
-    @Test
-    void what_is_no_request_ends_the_stream_with_an_error() throws Exception {
-        try (Wire wire = new Wire("{\"create_request\":17}")) {
-            assertThat(wire.status()).isEqualTo("HTTP/1.1 400 Bad Request");
-            assertThat(wire.nextChunk()).startsWith("{\"error\":{\"code\":3,");
-            assertThat(opened().hears()).isEqualTo("closed");
+            assertThat(client.readStatusLine()).isEqualTo("HTTP/1.1 503 Service Unavailable");
         }
     }
 
     @Test
-    void who_sends_learns_that_a_client_does_not_read_and_when_it_does_again() throws Exception {
+    void malformed_request_ends_the_stream_with_an_error() throws Exception {
+        try (RawHttpClient client = new RawHttpClient("{\"create_request\":17}")) {
+            assertThat(client.readStatusLine()).isEqualTo("HTTP/1.1 400 Bad Request");
+            assertThat(client.nextChunk()).startsWith("{\"error\":{\"code\":3,");
+            assertThat(awaitServerCall().nextEvent()).isEqualTo("closed");
+        }
+    }
+
+    @Test
+    void sender_sees_backpressure_until_the_client_reads() throws Exception {
         int messages = 300; // These messages far exceed the socket buffers.
-        try (Wire wire = new Wire(create("a"))) {
-            Stream stream = opened();
+        try (RawHttpClient client = new RawHttpClient(createWatchJson("a"))) {
+            ServerCall stream = awaitServerCall();
             AtomicBoolean drained = new AtomicBoolean();
             for (int revision = 1; revision <= messages; revision++) {
-                stream.tell(100_000, revision);
+                stream.sendEvent(100_000, revision);
             }
             stream.responses.whenDrained(() -> drained.set(true));
 
-            wire.status();
-            wire.nextChunk();
+            client.readStatusLine();
+            client.nextChunk();
             assertThat(drained).isFalse();
             assertThat(stream.responses.waitingBytes()).isGreaterThan(1 << 20);
             for (int revision = 2; revision <= messages; revision++) {
-                wire.nextChunk();
+                client.nextChunk();
             }
 
             await().untilTrue(drained);
@@ -282,31 +282,32 @@ class StreamingJsonCallTest {
     }
 
     @Test
-    void a_browser_opens_a_web_socket_and_sends_its_token_as_a_protocol() throws Exception {
+    void browser_opens_a_web_socket_and_sends_its_token_as_a_protocol() throws Exception {
         BlockingQueue<String> texts = new LinkedBlockingQueue<>();
         WebSocketClient browser = vertx.createWebSocketClient();
-        WebSocket socket = get(browser.connect(new WebSocketConnectOptions()
+        WebSocket socket = awaitResult(browser.connect(new WebSocketConnectOptions()
                 .setHost("127.0.0.1")
                 .setPort(server.actualPort())
                 .setURI("/v3/watch")
                 .addSubProtocol("Bearer")
                 .addSubProtocol("token.1")));
         socket.textMessageHandler(texts::add);
-        get(socket.writeTextMessage(create("a")));
-        Stream stream = opened();
-        assertThat(stream.hears()).isEqualTo("a");
+        awaitResult(socket.writeTextMessage(createWatchJson("a")));
+        ServerCall stream = awaitServerCall();
+        assertThat(stream.nextEvent()).isEqualTo("a");
 
-        stream.tell(100_000, 1);
-        stream.tell(0, 2);
+        stream.sendEvent(100_000, 1);
+        stream.sendEvent(0, 2);
 
         assertThat(texts.poll(60, TimeUnit.SECONDS)).startsWith("{\"result\":{\"watch_id\":\"1\"");
         assertThat(texts.poll(60, TimeUnit.SECONDS))
                 .isEqualToIgnoringNewLines(
                         "{\"result\":{\"watch_id\":\"2\",\"events\":[{\"kv\":{\"mod_revision\":\"2\"}}]}}");
         assertThat(socket.subProtocol()).isEqualTo("Bearer");
-        get(socket.close());
-        assertThat(stream.hears()).isEqualTo("end");
-        assertThat(stream.hears()).isEqualTo("closed");
-        get(browser.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
+        awaitResult(socket.close());
+        assertThat(stream.nextEvent()).isEqualTo("end");
+        assertThat(stream.nextEvent()).isEqualTo("closed");
+        awaitResult(
+                browser.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
     }
 }

@@ -1,0 +1,41 @@
+package io.fairlead.chaos.cli;
+
+import io.fairlead.chaos.Scenario;
+import io.fairlead.chaos.Simulation;
+import io.fairlead.chaos.SimulationResult;
+import io.fairlead.chaos.kv.StoreSimulation;
+import io.fairlead.chaos.registry.RegistrySimulation;
+import io.fairlead.chaos.session.SessionSimulation;
+
+/** The state machines that a simulated cluster can replicate. */
+enum StoreKind {
+    MAP(""),
+    KV(StoreSimulation.OPTION),
+    REGISTRY(RegistrySimulation.OPTION),
+    SESSIONS(SessionSimulation.OPTION);
+
+    private final String option;
+
+    StoreKind(String option) {
+        this.option = option;
+    }
+
+    /** Returns the command-line option that selects this state machine, with a leading space. */
+    String option() {
+        return option;
+    }
+
+    /** Returns the scenario generated from a seed. */
+    Scenario scenario(long seed, Scenario.Limits limits) {
+        return this == REGISTRY ? RegistrySimulation.scenario(seed, limits) : Scenario.of(seed, limits);
+    }
+
+    SimulationResult run(Scenario scenario, boolean echo) {
+        return switch (this) {
+            case MAP -> Simulation.run(scenario, echo);
+            case KV -> StoreSimulation.run(scenario, echo);
+            case REGISTRY -> RegistrySimulation.run(scenario, echo);
+            case SESSIONS -> SessionSimulation.run(scenario, echo);
+        };
+    }
+}

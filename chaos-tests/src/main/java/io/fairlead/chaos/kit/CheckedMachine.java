@@ -1,0 +1,65 @@
+package io.fairlead.chaos.kit;
+
+import io.fairlead.chaos.cluster.ForwardingMachine;
+import io.fairlead.chaos.invariant.SafetyViolation;
+import io.fairlead.raft.spi.Command;
+import io.fairlead.raft.spi.StateMachine;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+
+/** Wraps the state machine under test, and checks it after every change. */
+final class CheckedMachine<M extends StateMachine<R>, R> extends ForwardingMachine<M, R> {
+    private final long member;
+    private final StateMachineChecker<M, R> checker;
+
+    CheckedMachine(long member, M real, StateMachineChecker<M, R> checker) {
+        super(real);
+        this.member = member;
+        this.checker = checker;
+    }
+
+    @Override
+    public void applyAll(List<Command> commands, Results<R> results) {
+        checker.recordCommands(commands);
+        super.applyAll(commands, results);
+        checker.checkState(member, delegate(), commands.get(commands.size() - 1).index());
+    }
+
+    /**
+     * Fails the run if a snapshot cannot be written. A member would just retry, so the run could otherwise pass without
+     * any snapshot.
+     */
+    @Override
+    public Snapshot snapshot() {
+        Snapshot snapshot = super.snapshot();
+        return new Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                // Unlike the simulated disk, a memory buffer cannot fail.
+                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+                try {
+                    snapshot.writeTo(bytes);
+                } catch (IOException e) {
+                    checker.fail(new SafetyViolation(
+                            "K5", "snapshots can be written", "writeTo failed on member " + member + ": " + e));
+                    throw e;
+                }
+                bytes.writeTo(out);
+            }
+
+            @Override
+            public void close() {
+                snapshot.close();
+            }
+        };
+    }
+
+    @Override
+    public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
+        super.restore(snapshot, lastIncludedIndex);
+        checker.checkState(member, delegate(), lastIncludedIndex);
+    }
+}

@@ -1,0 +1,52 @@
+package io.fairlead.chaos.kv;
+
+import io.fairlead.chaos.cluster.SimCluster;
+import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.chaos.workload.MapClients;
+import io.fairlead.chaos.workload.Subject;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvStateMachine;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stores of one run, each compared with the model. A crash loses what was only in memory; a new disk loses everything.
+ *
+ * <p><b>Threads:</b> one.
+ */
+final class ModelledStoreFactory implements AutoCloseable {
+    private final long seed;
+    private final StoreFiles files = new StoreFiles();
+    private final StoreOracle oracle = new StoreOracle();
+    private final Map<Long, Integer> processRuns = new HashMap<>();
+    private @Nullable SimCluster<KvResult> cluster;
+
+    ModelledStoreFactory(long seed) throws IOException {
+        this.seed = seed;
+    }
+
+    Subject<KvResult> subject(MapClients.Load load) {
+        return new Subject<>(this::openStore, started -> {
+            cluster = started;
+            oracle.attachTo(started);
+            return new StoreClients(started, load, oracle);
+        });
+    }
+
+    private ModelledStore openStore(long member) {
+        boolean hasNewDisk =
+                cluster != null && cluster.member(member).disk().files().isEmpty();
+        KvStateMachine real =
+                files.restart(member, hasNewDisk ? StoreFiles.Loss.EVERYTHING : StoreFiles.Loss.UNFLUSHED);
+        int processRun = processRuns.merge(member, 1, Integer::sum);
+        return new ModelledStore(
+                member, real, oracle, files.snapshotReferences(), Randomness.of(seed, "store-" + member, processRun));
+    }
+
+    @Override
+    public void close() throws IOException {
+        files.close();
+    }
+}

@@ -1,0 +1,36 @@
+package io.fairlead.chaos.real;
+
+import java.time.Duration;
+
+/**
+ * The parameters of an experiment.
+ *
+ * @param members the initial number of members
+ * @param program the server that the members start with
+ * @param upgrade the server to upgrade to; equal to {@code program} if there is no upgrade
+ * @param clients the number of concurrent clients per workload
+ * @param rate the maximum number of calls per second of all clients together
+ * @param duration how long faults are injected
+ * @param seed the seed for faults and requests
+ * @param isSecure whether TLS and authentication are enabled
+ */
+public record ExperimentPlan(
+        int members,
+        Program program,
+        Program upgrade,
+        int clients,
+        int rate,
+        Duration duration,
+        long seed,
+        boolean isSecure) {
+    /** A plan without TLS and authentication. */
+    public ExperimentPlan(
+            int members, Program program, Program upgrade, int clients, int rate, Duration duration, long seed) {
+        this(members, program, upgrade, clients, rate, duration, seed, false);
+    }
+
+    /** How long a client waits between two calls, if this many workloads share the rate. */
+    Duration requestInterval(int workloads) {
+        return Duration.ofSeconds((long) clients * workloads).dividedBy(rate);
+    }
+}

@@ -1,0 +1,100 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.Workload;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes through every member, and measures how long no write succeeds although a majority is up and connected. */
+final class AvailabilityWorkload implements Workload {
+    private static final Duration MAX_GAP = Duration.ofSeconds(5);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private int members;
+
+    /** The time of the last successful write, or the last time at which no majority was up. */
+    private final AtomicLong gapStartNanos = new AtomicLong();
+
+    private volatile Duration longest = Duration.ZERO;
+    private volatile Instant longestEnd = Instant.EPOCH;
+
+    @Override
+    public void configureMembers(Cluster cluster) {
+        members = cluster.members().size();
+    }
+
+    @Override
+    public void prepare(ClientSession session) {
+        resetOutageTimer();
+    }
+
+    /** Returns one writing client per member, plus one client that measures outages. */
+    @Override
+    public int clientCount(int requested) {
+        return members + 1;
+    }
+
+    @Override
+    public void runClient(ClientSession session) throws Exception {
+        if (session.clientIndex() == members) {
+            resetOutageTimer();
+            measureOutages(session);
+            return;
+        }
+        String put = "{\"key\":\"" + SetWorkload.base64("available/" + session.clientIndex()) + "\"}";
+        while (session.awaitNextCallAfter(INTERVAL)) {
+            // Without a short timeout, a write that waits for a lost leader would hide that others succeed.
+            session.call(
+                            Map.of("f", "put"),
+                            () -> HttpCalls.callGateway(session, "kv/put", put).orTimeout(2, TimeUnit.SECONDS),
+                            done -> Map.of())
+                    .ifPresent(done -> resetOutageTimer());
+        }
+    }
+
+    private void measureOutages(ClientSession session) throws InterruptedException {
+        while (session.awaitNextCallAfter(INTERVAL)) {
+            long now = System.nanoTime();
+            Duration gap = Duration.ofNanos(now - gapStartNanos.get());
+            if (gap.compareTo(INTERVAL.multipliedBy(2)) < 0) {
+                continue;
+            }
+            if (!session.cluster().hasMajorityUp()) {
+                resetOutageTimer();
+            } else if (gap.compareTo(longest) > 0) {
+                longest = gap;
+                longestEnd = Instant.now();
+            }
+        }
+    }
+
+    private void resetOutageTimer() {
+        gapStartNanos.set(System.nanoTime());
+    }
+
+    @Override
+    public List<String> measurements() {
+        return List.of("longest time without a write while a majority was up: " + longest.toMillis() + " ms, until "
+                + longestEnd);
+    }
+
+    @Override
+    public String checkName() {
+        return "writes succeed while a majority is available";
+    }
+
+    @Override
+    public Verdict checkHistory(HistoryRecorder recorder) {
+        return longest.compareTo(MAX_GAP) <= 0
+                ? new Verdict.Linearizable(0)
+                : new Verdict.NotLinearizable(
+                        "no write succeeded for " + longest.toMillis() + " ms until " + longestEnd);
+    }
+}

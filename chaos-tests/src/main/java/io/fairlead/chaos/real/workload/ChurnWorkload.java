@@ -1,0 +1,166 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.Workload;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooKeeper;
+
+/**
+ * The work of a large fleet in a short time: deployments under new service names, flapping instances, short-lived
+ * instances of every protocol, publications and znode writes. No request may fail, so it runs without faults. The
+ * members' {@link ResourceMonitor} must stop growing.
+ */
+final class ChurnWorkload implements Workload {
+    private static final int INSTANCES_PER_SERVICE = 200;
+    private static final int DOCUMENTS_PER_CLIENT = 20;
+    private static final int VALUE_BYTES = 24 << 10;
+    private static final int ROUNDS_PER_ZOOKEEPER_SESSION = 100;
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
+
+    private final List<TtlWorkload> protocols = List.of(
+            new NativeRegistrationWorkload(),
+            new EurekaRegistrationWorkload(),
+            new NacosRegistrationWorkload(),
+            new ConsulRegistrationWorkload());
+    private final AtomicLong ids = new AtomicLong();
+    private final AtomicLong writtenBytes = new AtomicLong();
+    private final ResourceMonitor resources = new ResourceMonitor();
+
+    @Override
+    public void configureMembers(Cluster cluster) {
+        var unused = ZooKeeperClients.enableZooKeeperPorts(cluster);
+    }
+
+    /** Adds one client, which only samples resource usage. */
+    @Override
+    public int clientCount(int requested) {
+        return requested + 1;
+    }
+
+    @Override
+    public void runClient(ClientSession session) throws Exception {
+        if (session.clientIndex() == 0) {
+            while (session.awaitNextCallAfter(SAMPLE_INTERVAL)) {
+                resources.sample(session.cluster());
+            }
+            return;
+        }
+        Deque<String> deployed = new ArrayDeque<>();
+        long round = 0;
+        while (session.awaitNextCall()) {
+            ZooKeeper zooKeeper = ZooKeeperClients.connect(session, event -> {});
+            try {
+                String node = "/churn" + ids.incrementAndGet();
+                call(
+                        session,
+                        "create znode",
+                        () -> ZooKeeperClients.create(zooKeeper, node, new byte[0], CreateMode.EPHEMERAL));
+                for (int i = 0; i < ROUNDS_PER_ZOOKEEPER_SESSION && session.awaitNextCall(); i++) {
+                    deployInstance(session, deployed, round++);
+                    runInstanceLifecycle(session, protocols.get(i % protocols.size()));
+                    String name =
+                            "c" + session.clientIndex() + "-" + session.random().nextInt(DOCUMENTS_PER_CLIENT);
+                    call(
+                            session,
+                            "publish",
+                            () -> send(session, "PUT", "/config/v1/documents/" + name, randomValue(session)));
+                    call(session, "write znode", () -> writeZnode(zooKeeper, node, randomValue(session)));
+                }
+            } finally {
+                zooKeeper.close();
+            }
+        }
+    }
+
+    /**
+     * Registers an instance of the current service version, toggles its status, and deregisters the oldest instance.
+     */
+    private static void deployInstance(ClientSession session, Deque<String> deployed, long round) throws Exception {
+        String path = "/registry/v1/services/app" + session.clientIndex() + "-v" + round / INSTANCES_PER_SERVICE
+                + "/instances/i" + round;
+        for (String status : List.of("UP", "DOWN", "UP")) {
+            String instance = "{\"host\":\"127.0.0.1\",\"ttlSeconds\":3600,\"status\":\"" + status
+                    + "\",\"metadata\":{\"build\":\"" + round + "\"}}";
+            call(session, "register", () -> send(session, "PUT", path, instance));
+        }
+        deployed.add(path);
+        if (deployed.size() > INSTANCES_PER_SERVICE) {
+            String oldest = deployed.remove();
+            call(session, "deregister", () -> send(session, "DELETE", oldest, ""));
+        }
+    }
+
+    private void runInstanceLifecycle(ClientSession session, TtlWorkload protocol) throws Exception {
+        long id = ids.incrementAndGet();
+        call(session, "register", () -> protocol.create(session, id).thenApply(done -> true));
+        call(session, "heartbeat", () -> protocol.renew(session, id));
+        call(session, "deregister", () -> protocol.revoke(session, id).thenApply(done -> true));
+    }
+
+    private static void call(ClientSession session, String name, Supplier<CompletableFuture<Boolean>> request)
+            throws Exception {
+        if (session.awaitNextCall()) {
+            session.call(Map.of("f", name), request, done -> Map.of());
+        }
+    }
+
+    private static CompletableFuture<Boolean> send(ClientSession session, String method, String path, String body) {
+        return HttpCalls.send(session, method, path, body)
+                .thenApply(HttpCalls::requireSuccessBody)
+                .thenApply(any -> true);
+    }
+
+    private static CompletableFuture<Boolean> writeZnode(ZooKeeper zooKeeper, String node, String value) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        zooKeeper.setData(
+                node,
+                value.getBytes(StandardCharsets.UTF_8),
+                -1,
+                (code, path, context, stat) -> ZooKeeperClients.complete(done, code, true),
+                null);
+        return done;
+    }
+
+    /** Returns random text, so that the stored size does not depend on compression. */
+    private String randomValue(ClientSession session) {
+        byte[] bytes = new byte[VALUE_BYTES];
+        session.random().nextBytes(bytes);
+        String text = Base64.getEncoder().encodeToString(bytes);
+        writtenBytes.addAndGet(text.length());
+        return text;
+    }
+
+    @Override
+    public List<String> measurements() {
+        List<String> lines = new ArrayList<>(resources.measurements());
+        lines.add("documents and znodes written: " + (writtenBytes.get() >> 20) + " MiB");
+        return lines;
+    }
+
+    @Override
+    public String checkName() {
+        return "no request fails and resource usage is stable";
+    }
+
+    @Override
+    public Verdict checkHistory(HistoryRecorder recorder) {
+        return recorder.failures() > 0
+                ? new Verdict.NotLinearizable(
+                        recorder.failures() + " requests failed; the last: " + recorder.lastFailure())
+                : resources.checkGrowth();
+    }
+}

@@ -1,0 +1,161 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.Condition;
+import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.Workload;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Instances that stay registered as long as their client is connected. Such clients reconnect and register again by
+ * themselves, so the registry may differ from what a client wants for a while, but must then agree with it.
+ */
+abstract class ConnectionBoundWorkload implements Workload {
+    /**
+     * How long the registry may disagree with a client. It exceeds a fault, a reconnect and a session expiry together.
+     */
+    private static final Duration MAX_DELAY = Duration.ofSeconds(90);
+
+    /** The instance of a broken connection is removed when it expires, and each new leader may restart its TTL of 30 s. */
+    private static final Duration MAX_EXPIRY = Duration.ofSeconds(35);
+
+    private static final int INSTANCES_PER_CONNECTION = 5;
+    private static final int LOOKUPS_PER_INSTANCE = 30;
+
+    private final String service;
+    private final AtomicLong ids = new AtomicLong();
+    private final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
+
+    /** A client that has at most one instance at a time. It runs its requests in order, and they may be repeated. */
+    interface Connection {
+        CompletableFuture<Boolean> register(String host);
+
+        CompletableFuture<Boolean> deregister(String host);
+
+        /** Whether the server has ended the session, which removes its instance. */
+        boolean isExpired();
+
+        void close() throws Exception;
+    }
+
+    ConnectionBoundWorkload(String service) {
+        this.service = service;
+    }
+
+    abstract Connection connect(ClientSession session) throws Exception;
+
+    @Override
+    public void runClient(ClientSession session) throws Exception {
+        while (session.awaitNextCall()) {
+            Connection connection = connect(session);
+            String host = newHost();
+            try {
+                for (int i = 1; i < INSTANCES_PER_CONNECTION && registerAndVerify(session, connection, host); i++) {
+                    String held = host;
+                    if (!retryUntilSuccess(session, connection, "deregister", () -> connection.deregister(held))) {
+                        break;
+                    }
+                    awaitListingState(session, connection, host, false);
+                    host = newHost();
+                }
+                var unused = registerAndVerify(session, connection, host);
+            } finally {
+                connection.close();
+            }
+            awaitListingState(session, connection, host, false);
+        }
+    }
+
+    /** Returns a unique host name. It need not resolve, because the server does not probe ephemeral instances. */
+    private String newHost() {
+        return "i" + ids.incrementAndGet() + ".invalid";
+    }
+
+    /** Registers an instance and looks it up for a while. Returns false if the session or the experiment has ended. */
+    private boolean registerAndVerify(ClientSession session, Connection connection, String host)
+            throws IOException, InterruptedException {
+        if (!retryUntilSuccess(session, connection, "register", () -> connection.register(host))) {
+            return false;
+        }
+        for (int i = 0; i < LOOKUPS_PER_INSTANCE; i++) {
+            awaitListingState(session, connection, host, true);
+        }
+        return true;
+    }
+
+    private static boolean retryUntilSuccess(
+            ClientSession session, Connection connection, String name, Supplier<CompletableFuture<Boolean>> request)
+            throws IOException, InterruptedException {
+        while (!connection.isExpired() && session.awaitNextCall()) {
+            if (session.call(Map.of("f", name), request, done -> Map.of()).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void awaitListingState(ClientSession session, Connection connection, String host, boolean shouldBeListed)
+            throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        long term = 0;
+        long termStartNanos = startNanos;
+        while (session.awaitNextCall() && !(shouldBeListed && connection.isExpired())) {
+            boolean isLate = System.nanoTime() - startNanos > MAX_DELAY.toNanos();
+            Optional<Boolean> isListed = lookUp(session).map(instances -> instances.contains('"' + host + '"'));
+            if (isListed.isPresent() && isListed.get() == shouldBeListed) {
+                return;
+            } else if (isListed.isPresent() && isLate && shouldBeListed) {
+                anomalies.add(host + " is missing although its client is connected");
+                return;
+            } else if (isListed.isPresent() && isLate) {
+                long current =
+                        session.assignedMember().status().path("raftTerm").asLong();
+                if (current != term || current == 0) {
+                    term = current;
+                    termStartNanos = System.nanoTime();
+                } else if (System.nanoTime() - termStartNanos > MAX_EXPIRY.toNanos()) {
+                    anomalies.add(host + " was not removed");
+                    return;
+                }
+            }
+        }
+    }
+
+    private Optional<String> lookUp(ClientSession session) throws IOException, InterruptedException {
+        return session.call(
+                Map.of("f", "lookup"),
+                () -> HttpCalls.send(session, "GET", "/registry/v1/services/" + service + "?consistent", "")
+                        .thenApply(response -> HttpCalls.isFound(response) ? response.body() : ""),
+                any -> Map.of());
+    }
+
+    @Override
+    public void finish(ClientSession session) throws Exception {
+        Condition isEmpty =
+                () -> lookUp(session).filter(body -> !body.contains(".invalid")).isPresent();
+        if (!isEmpty.awaitTrue(MAX_DELAY)) {
+            anomalies.add("an instance remains after all clients have closed");
+        }
+    }
+
+    @Override
+    public String checkName() {
+        return "the registry lists exactly the connected instances";
+    }
+
+    @Override
+    public Verdict checkHistory(HistoryRecorder recorder) {
+        return anomalies.isEmpty()
+                ? new Verdict.Linearizable(ids.intValue())
+                : new Verdict.NotLinearizable(String.join("; ", anomalies));
+    }
+}

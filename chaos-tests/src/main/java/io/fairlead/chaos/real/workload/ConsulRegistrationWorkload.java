@@ -1,0 +1,53 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.Member;
+import java.util.concurrent.CompletableFuture;
+
+/** Instances of a service that use Consul's agent API, with a TTL check. */
+final class ConsulRegistrationWorkload extends TtlWorkload {
+    /** A new TTL check is critical, and its instance is deregistered after one minute, which is the minimum in Consul. */
+    @Override
+    long lifetimeSeconds() {
+        return 60;
+    }
+
+    /** Self-preservation would keep the abandoned instances for 10 minutes. */
+    @Override
+    public void configureMembers(Cluster cluster) {
+        cluster.members().forEach(Member::disableSelfPreservation);
+    }
+
+    @Override
+    public void finish(ClientSession session) throws Exception {
+        awaitAllExpired(session);
+    }
+
+    @Override
+    CompletableFuture<?> create(ClientSession session, long id) {
+        String service =
+                "{\"ID\":\"c" + id + "\",\"Name\":\"consul-app\",\"Address\":\"127.0.0.1\",\"Check\":{\"TTL\":\""
+                        + TTL_SECONDS + "s\",\"DeregisterCriticalServiceAfter\":\"1m\"}}";
+        return HttpCalls.send(session, "PUT", "/v1/agent/service/register", service)
+                .thenApply(HttpCalls::requireSuccessBody);
+    }
+
+    @Override
+    CompletableFuture<Boolean> renew(ClientSession session, long id) {
+        return HttpCalls.send(session, "PUT", "/v1/agent/check/pass/service:c" + id, "")
+                .thenApply(HttpCalls::isFound);
+    }
+
+    @Override
+    CompletableFuture<?> revoke(ClientSession session, long id) {
+        return HttpCalls.send(session, "PUT", "/v1/agent/service/deregister/c" + id, "")
+                .thenApply(HttpCalls::isFound);
+    }
+
+    @Override
+    CompletableFuture<Boolean> isAlive(ClientSession session, long id) {
+        return HttpCalls.send(session, "GET", "/v1/catalog/service/consul-app?consistent", "")
+                .thenApply(response -> HttpCalls.requireSuccessBody(response).contains("\"c" + id + "\""));
+    }
+}

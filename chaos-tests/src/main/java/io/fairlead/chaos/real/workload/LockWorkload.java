@@ -1,0 +1,100 @@
+package io.fairlead.chaos.real.workload;
+
+import static io.fairlead.chaos.real.workload.ByteSequences.bytes;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.PutOption;
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.history.HistoryModel;
+import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.Workload;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Acquires etcd locks and writes the keys that they protect. A holder can lose its lease, and so its lock, without
+ * knowing it. Each write therefore checks a fencing token: the create revision of the lock key.
+ */
+final class LockWorkload implements Workload {
+    private static final int LOCKS = 3;
+    private static final int WRITES = 10;
+    private static final long TTL_SECONDS = 5;
+
+    /** A lock that a client acquired, and may have lost since. */
+    private record HeldLock(long lease, ByteSequence key, long fence) {}
+
+    @Override
+    public void runClient(ClientSession session) throws Exception {
+        try (Client client = session.connect()) {
+            while (session.awaitNextCall()) {
+                String lock = "l" + session.random().nextInt(LOCKS);
+                Optional<HeldLock> acquired = session.call(
+                        Map.of("f", "acquire", "key", lock),
+                        () -> acquire(client, lock),
+                        owned -> Map.of("fence", owned.fence));
+                if (acquired.isPresent()) {
+                    writeAndRelease(session, client, lock, acquired.get());
+                }
+            }
+        }
+    }
+
+    private static CompletableFuture<HeldLock> acquire(Client client, String lock) {
+        return client.getLeaseClient()
+                .grant(TTL_SECONDS)
+                .thenCompose(lease -> client.getLockClient()
+                        .lock(bytes(lock), lease.getID())
+                        .thenCompose(locked -> client.getKVClient()
+                                .get(locked.getKey())
+                                .thenApply(found -> new HeldLock(
+                                        lease.getID(),
+                                        locked.getKey(),
+                                        found.getKvs().get(0).getCreateRevision()))));
+    }
+
+    private static void writeAndRelease(ClientSession session, Client client, String lock, HeldLock owned)
+            throws Exception {
+        boolean isOwner = true;
+        for (int i = 0; i < WRITES && isOwner && session.awaitNextCall(); i++) {
+            isOwner = session.call(
+                            Map.of("f", "write", "key", lock),
+                            () -> writeIfOwner(client.getKVClient(), lock, owned),
+                            response -> Map.of(
+                                    "done", response.isSucceeded(),
+                                    "fence", owned.fence,
+                                    "revision", response.getHeader().getRevision()))
+                    .filter(TxnResponse::isSucceeded)
+                    .isPresent();
+        }
+        session.call(
+                Map.of("f", "release", "key", lock),
+                () -> client.getLeaseClient().revoke(owned.lease),
+                done -> Map.of());
+    }
+
+    private static CompletableFuture<TxnResponse> writeIfOwner(KV kv, String lock, HeldLock owned) {
+        return kv.txn()
+                .If(new Cmp(owned.key, Cmp.Op.EQUAL, CmpTarget.createRevision(owned.fence)))
+                .Then(Op.put(bytes("protected/" + lock), bytes(Long.toString(owned.fence)), PutOption.DEFAULT))
+                .commit();
+    }
+
+    @Override
+    public String checkName() {
+        return "former lock holders cannot write";
+    }
+
+    @Override
+    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
+        return recorder.checkHistory(HistoryModel.FENCES);
+    }
+}

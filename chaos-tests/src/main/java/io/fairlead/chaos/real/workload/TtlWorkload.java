@@ -1,0 +1,127 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.history.HistoryModel;
+import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.Workload;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The base class of workloads for leases and registrations with a TTL. Clients create, renew, revoke or abandon them,
+ * and query whether they exist.
+ */
+abstract class TtlWorkload implements Workload {
+    static final int TTL_SECONDS = 3;
+
+    private static final long SECOND = 1_000_000_000;
+
+    /**
+     * The number of additional TTLs for which a lease may survive during faults, because each new leader may restart
+     * its TTL.
+     */
+    private static final long GRACE_LIFETIMES = 20;
+
+    /** How long a lease may outlive its TTL after all faults are healed. */
+    private static final long FINAL_GRACE_SECONDS = 60;
+
+    private static final int LEASES_PER_CLIENT = 5;
+    private static final int ID_STRIDE = 1_000;
+
+    private final Set<Long> createdIds = ConcurrentHashMap.newKeySet();
+    private boolean haveAllExpired = true;
+
+    /** Returns how long a lease or instance exists without a renewal. */
+    long lifetimeSeconds() {
+        return TTL_SECONDS;
+    }
+
+    /** Creates a new lease or instance. */
+    abstract CompletableFuture<?> create(ClientSession session, long id);
+
+    /** Renews a lease or instance, and returns whether it still existed. */
+    abstract CompletableFuture<Boolean> renew(ClientSession session, long id);
+
+    abstract CompletableFuture<?> revoke(ClientSession session, long id);
+
+    /** Checks with a linearizable read whether a lease or instance exists. */
+    abstract CompletableFuture<Boolean> isAlive(ClientSession session, long id);
+
+    @Override
+    public void runClient(ClientSession session) throws Exception {
+        List<Long> known = new ArrayList<>();
+        long newest = session.clientIndex() + 1L;
+        while (session.awaitNextCall()) {
+            if (known.size() < LEASES_PER_CLIENT) {
+                newest += ID_STRIDE;
+                long id = newest;
+                session.call(grantFields(id), () -> create(session, id), done -> Map.of());
+                known.add(id);
+                createdIds.add(id);
+                continue;
+            }
+            int index = session.random().nextInt(known.size());
+            long id = known.get(index);
+            switch (session.random().nextInt(20)) {
+                case 0 -> {
+                    session.call(requestFields("revoke", id), () -> revoke(session, id), done -> Map.of());
+                    known.remove(index);
+                }
+                case 1 -> known.remove(index); // Abandon the lease, so that it expires.
+                case 2, 3, 4, 5 ->
+                    session.call(requestFields("renew", id), () -> renew(session, id), done -> Map.of("done", done));
+                default ->
+                    session.call(requestFields("get", id), () -> isAlive(session, id), alive -> Map.of("alive", alive));
+            }
+        }
+    }
+
+    /**
+     * Waits until all leases or instances have expired. Call it after the faults, when the clients have stopped
+     * renewing.
+     */
+    final void awaitAllExpired(ClientSession session) throws Exception {
+        long deadline = System.nanoTime() + (lifetimeSeconds() + FINAL_GRACE_SECONDS) * SECOND;
+        boolean isOver = false;
+        while (!createdIds.isEmpty() && !isOver) {
+            isOver = System.nanoTime() > deadline;
+            for (long id : List.copyOf(createdIds)) {
+                Optional<Boolean> alive = session.call(
+                        requestFields("get", id), () -> isAlive(session, id), response -> Map.of("alive", response));
+                if (alive.isPresent() && !alive.get()) {
+                    createdIds.remove(id);
+                }
+            }
+        }
+        haveAllExpired = createdIds.isEmpty();
+    }
+
+    private static Map<String, ?> requestFields(String function, long id) {
+        return Map.of("f", function, "lease", id);
+    }
+
+    private Map<String, ?> grantFields(long id) {
+        long lifetimeNanos = lifetimeSeconds() * SECOND;
+        long promisedNanos = lifetimeNanos * 9 / 10; // A leader's clock may run 10% too fast.
+        return Map.of("f", "grant", "lease", id, "ttl", promisedNanos, "grace", GRACE_LIFETIMES * lifetimeNanos);
+    }
+
+    @Override
+    public String checkName() {
+        return "TTLs expire neither early nor late";
+    }
+
+    @Override
+    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
+        return haveAllExpired
+                ? recorder.checkHistory(HistoryModel.LEASES)
+                : new Verdict.NotLinearizable("these IDs did not expire after the faults: " + createdIds);
+    }
+}

@@ -1,0 +1,91 @@
+package io.fairlead.chaos.registry;
+
+import io.fairlead.chaos.cluster.SimCluster;
+import io.fairlead.chaos.invariant.SafetyViolation;
+import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.kv.KvResult;
+import io.fairlead.raft.spi.Worker;
+import java.util.Locale;
+
+/** The context that all clients of one run share: virtual time, random numbers and violation reporting. */
+final class RunContext {
+    static final long MILLIS = 1_000_000;
+    static final long SECONDS = 1_000 * MILLIS;
+
+    private static final long LABEL = 14;
+
+    private final SimCluster<KvResult> cluster;
+    private final double maxDrift;
+    private boolean isStopped;
+    private long atomicWritesSince = Long.MAX_VALUE;
+
+    RunContext(SimCluster<KvResult> cluster, double maxDrift) {
+        this.cluster = cluster;
+        this.maxDrift = maxDrift;
+    }
+
+    SimCluster<KvResult> cluster() {
+        return cluster;
+    }
+
+    long now() {
+        return cluster.scheduler().now();
+    }
+
+    Randomness random(String concern) {
+        return Randomness.of(cluster.seed(), concern);
+    }
+
+    Worker.Timer schedule(long delay, Runnable action) {
+        return cluster.scheduler().scheduleAfter(Math.max(0, delay), LABEL, action);
+    }
+
+    /** Schedules a client's next step, which is dropped if the clients have stopped by then. */
+    void scheduleUnlessStopped(long delay, Runnable action) {
+        schedule(delay, () -> {
+            if (!isStopped) {
+                action.run();
+            }
+        });
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    /** Whether feature level 2 is committed. Some rules only hold from then on. */
+    boolean hasAtomicWrites() {
+        return hasAtomicWritesSince(now());
+    }
+
+    boolean hasAtomicWritesSince(long time) {
+        return atomicWritesSince <= time;
+    }
+
+    void onAtomicWritesEnabled() {
+        atomicWritesSince = Math.min(atomicWritesSince, now());
+    }
+
+    /**
+     * Returns the shortest virtual time that a member can measure as {@code duration}, given clock drift and rounding
+     * to milliseconds.
+     */
+    long minWithDrift(long duration) {
+        return (long) (duration / (1 + maxDrift)) - 2 * MILLIS;
+    }
+
+    /** Returns the longest virtual time that a member can measure as {@code duration}, given clock drift. */
+    long maxWithDrift(long duration) {
+        return (long) (duration / (1 - maxDrift));
+    }
+
+    /** Ends the run with a failure. */
+    void reportViolation(Rule rule, String description) {
+        cluster.reportFailure(
+                new SafetyViolation(rule.name(), rule.text(), description + " (at " + formatTime(now()) + ")"));
+    }
+
+    static String formatTime(long nanos) {
+        return String.format(Locale.ROOT, "%.3f s", nanos / 1e9);
+    }
+}

@@ -1,0 +1,56 @@
+package io.fairlead.bench.http2;
+
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+/** Enables authentication on a cluster and creates a user for the benchmark. All calls block. */
+public final class AuthSetup {
+    private static final String USER = "bench";
+    private static final int READ_AND_WRITE = 2;
+    private static final int TOKEN = 2;
+
+    private AuthSetup() {}
+
+    /** Enables authentication, and returns the token of a non-root user who may read and write the benchmark's keys. */
+    public static String enableAuth(InetSocketAddress member) throws IOException {
+        for (String name : List.of("root", USER)) {
+            call(member, "UserAdd", userRequest(name));
+            call(member, "RoleAdd", new ProtoWriter().writeBytes(1, bytes(name)));
+            call(member, "UserGrantRole", userRequest(name));
+        }
+        ProtoWriter permission = new ProtoWriter()
+                .writeNumber(1, READ_AND_WRITE)
+                .writeBytes(2, bytes("k"))
+                .writeBytes(3, bytes("l"));
+        call(
+                member,
+                "RoleGrantPermission",
+                new ProtoWriter().writeBytes(1, bytes(USER)).writeMessage(2, permission));
+        call(member, "AuthEnable", new ProtoWriter());
+        ByteBuf response = call(member, "Authenticate", userRequest(USER));
+        ProtoReader fields = new ProtoReader().wrap(response, response.readerIndex(), response.writerIndex());
+        while (fields.next()) {
+            if (fields.field() == TOKEN) {
+                return fields.text();
+            }
+        }
+        throw new IOException(member + " returned no token");
+    }
+
+    /** Builds a request with the name in both fields, because each user's password and role equal the user name. */
+    private static ProtoWriter userRequest(String name) {
+        return new ProtoWriter().writeBytes(1, bytes(name)).writeBytes(2, bytes(name));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static ByteBuf call(InetSocketAddress member, String method, ProtoWriter request) throws IOException {
+        return UnaryCall.call(member, "/etcdserverpb.Auth/" + method, request.toByteArray(), Duration.ofSeconds(30));
+    }
+}

@@ -1,0 +1,74 @@
+package io.fairlead.cli.kvctl.command;
+
+import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.cli.kvctl.file.SourceFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Declares the options of {@code kvctl config put}, and runs it. */
+final class DocumentPublisher {
+    @Parameters(paramLabel = "FILE", description = "The file to publish.")
+    Path file = Path.of("");
+
+    @Option(names = "--name", paramLabel = "NAME", description = "The name of the document. Default: that of the file.")
+    @Nullable String name;
+
+    @Mixin
+    LocationOptions location = new LocationOptions();
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "yaml, json, properties, toml or text. Default: by the extension of the name.")
+    @Nullable String type;
+
+    @Option(names = "--comment", paramLabel = "TEXT", description = "The reason, which is stored in the history.")
+    @Nullable String comment;
+
+    @Option(
+            names = "--charset",
+            paramLabel = "NAME",
+            description = "The charset of the file, such as GBK or ISO-8859-1. By default it is detected.")
+    String charset = "";
+
+    @Option(names = "--no-validate", description = "Skip the syntax check.")
+    boolean skipsValidation;
+
+    /** Reads a file in any charset; {@code charset} is empty to detect it. */
+    static String readFile(CommandContext context, Path file, String charset, boolean validates) {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "not a file: " + file);
+        }
+        try {
+            return new SourceFile(file, charset, validates, context.terminal()::warn).readText();
+        } catch (IOException e) {
+            throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
+        }
+    }
+
+    void run(CommandContext context) {
+        String text = readFile(context, file, charset, !skipsValidation);
+        ConfigApi api = new ConfigApi(context);
+        String document = name == null ? String.valueOf(file.getFileName()) : name;
+        JsonNode published = api.put(
+                "/documents/" + HttpApiClient.encode(document)
+                        + location.query() + "&validate=" + !skipsValidation + queryParameter("type", type)
+                        + queryParameter("comment", comment),
+                text.getBytes(StandardCharsets.UTF_8));
+        api.reportChange(
+                published,
+                location.describe(document) + " is at version "
+                        + published.path("version").asLong() + ".");
+    }
+}

@@ -1,0 +1,228 @@
+package io.fairlead.kv;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.fairlead.kv.apply.AdmissionChecker;
+import io.fairlead.kv.apply.AdmissionChecker.Effect;
+import io.fairlead.kv.apply.AlarmExecutor;
+import io.fairlead.kv.apply.AtomicWriteExecutor;
+import io.fairlead.kv.apply.AuthExecutor;
+import io.fairlead.kv.apply.ComparisonExecutor;
+import io.fairlead.kv.apply.KeyExecutor;
+import io.fairlead.kv.apply.LeaseExecutor;
+import io.fairlead.kv.apply.StoreWriter;
+import io.fairlead.kv.apply.TreeExecutor;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.AlarmRequest;
+import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.ChangeAccessRequest;
+import io.fairlead.kv.proto.ChangeAuthRequest;
+import io.fairlead.kv.proto.CheckpointLeasesRequest;
+import io.fairlead.kv.proto.CompactionRequest;
+import io.fairlead.kv.proto.CompareStoresRequest;
+import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.ExpireLeasesRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseRevokeRequest;
+import io.fairlead.kv.proto.PublishMemberRequest;
+import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.QuotaAlarmRequest;
+import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.proto.SetTokenKeyRequest;
+import io.fairlead.kv.proto.StoreHashRequest;
+import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.tree.TreeWrites;
+import io.fairlead.kv.wire.MalformedMessageException;
+import io.fairlead.raft.spi.Command;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/**
+ * Decodes commands, checks alarms and permissions, and passes each command to its executor. Every command, even a
+ * malformed one, has the same result on all members.
+ *
+ * <p><b>Threads:</b> the applier thread only.
+ */
+final class CommandDispatcher {
+    private final StoreWriter store;
+    private final AdmissionChecker admission;
+    private final KeyExecutor keys;
+    private final LeaseExecutor leases;
+    private final AlarmExecutor alarms;
+    private final ComparisonExecutor comparisons;
+    private final AuthExecutor auth;
+    private final TreeExecutor tree;
+    private final AtomicWriteExecutor atomicWrites;
+    private final LongConsumer freeze;
+    private final Runnable commit;
+
+    /**
+     * Creates a dispatcher that writes to {@code store}.
+     *
+     * @param commit commits the store's pending changes
+     * @param freeze captures the committed state for the corruption check at the given log index
+     */
+    CommandDispatcher(StoreWriter store, Runnable commit, LongConsumer freeze) {
+        this.store = store;
+        this.commit = commit;
+        this.freeze = freeze;
+        admission = new AdmissionChecker(store, commit);
+        keys = new KeyExecutor(store, commit);
+        leases = new LeaseExecutor(store, commit);
+        alarms = new AlarmExecutor(store);
+        comparisons = new ComparisonExecutor(store);
+        auth = new AuthExecutor(store);
+        tree = new TreeExecutor(store);
+        atomicWrites = new AtomicWriteExecutor(store, keys, commit);
+    }
+
+    /**
+     * Applies a command; a response of more than {@code maxResponseBytes} is left out.
+     *
+     * @throws UnsupportedFeatureException if only a newer release can apply it; nothing has changed then
+     */
+    KvResult apply(Command command, int maxResponseBytes) {
+        try {
+            KvCommand decoded = KvCommand.decode(command.payload());
+            if (decoded.kind().featureLevel() > store.featureLevel().current().number()) {
+                // Members that run an earlier release also skip this command.
+                return KvResult.failed(KvError.NOT_CAPABLE);
+            }
+            MessageLite request = decoded.request();
+            if (store.keys().skippedRevisions().isProvisional()
+                    && decoded.origin().clockMillis() != 0) {
+                skipRevisions(decoded.origin().clockMillis());
+            }
+            Optional<KvError> rejection = admission.checkAlarms(effectOf(decoded.kind(), request));
+            String user = "";
+            if (rejection.isEmpty()
+                    && admission.requiresPermissionCheck(decoded.origin().authRevision())) {
+                user = decoded.origin().user();
+                rejection = admission.checkPermissions(user, requiredPermissions(decoded.kind(), request), request);
+            }
+            if (rejection.isPresent()) {
+                return KvResult.failed(rejection.get());
+            }
+            long newest = store.keys().revision();
+            KvResult result = execute(decoded, request, user, command, maxResponseBytes);
+            if (store.keys().revision() > newest) {
+                store.revisionTimes().recordTime(newest + 1, decoded.origin().clockMillis());
+            }
+            return result;
+        } catch (MalformedMessageException | InvalidProtocolBufferException e) {
+            return KvResult.failed(KvError.MALFORMED_COMMAND);
+        }
+    }
+
+    private static Effect effectOf(KvCommand.Kind kind, MessageLite request) {
+        return switch (kind) {
+            case PUT, LEASE_GRANT, TXN, TREE, ATOMIC_WRITE ->
+                KvCommand.grows(kind, request) ? Effect.GROWS : Effect.CHANGES;
+            case DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_EXPIRE -> Effect.CHANGES;
+            case ALARM,
+                    QUOTA_ALARM,
+                    LEASE_CHECKPOINT,
+                    MEMBER_PUBLISH,
+                    STORE_COMPARE,
+                    STORE_HASH,
+                    AUTH,
+                    ACCESS,
+                    SET_TOKEN_KEY,
+                    RAISE_FEATURE_LEVEL,
+                    SKIP_REVISIONS -> Effect.METADATA_ONLY;
+        };
+    }
+
+    /** Returns the permissions that the user who proposed a command must have. */
+    private static Need requiredPermissions(KvCommand.Kind kind, MessageLite request) {
+        return switch (kind) {
+            case PUT -> Need.of((PutRequest) request);
+            case DELETE_RANGE -> Need.of((DeleteRangeRequest) request);
+            case TXN -> Need.of((TxnRequest) request);
+            case TREE -> TreeWrites.requiredPermissions(((TreeRequest) request).getWritesList());
+            case ATOMIC_WRITE -> Need.of((AtomicWriteRequest) request);
+            case LEASE_GRANT -> Need.SESSION;
+            case LEASE_REVOKE -> Need.ofLease(((LeaseRevokeRequest) request).getID());
+            case ALARM -> ((AlarmRequest) request).getAction() == AlarmRequest.AlarmAction.GET ? Need.USER : Need.ROOT;
+            case COMPACTION,
+                    QUOTA_ALARM,
+                    LEASE_EXPIRE,
+                    LEASE_CHECKPOINT,
+                    MEMBER_PUBLISH,
+                    STORE_COMPARE,
+                    STORE_HASH,
+                    AUTH,
+                    ACCESS,
+                    SET_TOKEN_KEY,
+                    RAISE_FEATURE_LEVEL,
+                    SKIP_REVISIONS -> Need.ROOT;
+        };
+    }
+
+    private KvResult execute(
+            KvCommand decoded, MessageLite request, String user, Command command, int maxResponseBytes) {
+        return switch (decoded.kind()) {
+            case PUT -> keys.put((PutRequest) request, maxResponseBytes);
+            case DELETE_RANGE -> keys.deleteRange((DeleteRangeRequest) request, maxResponseBytes);
+            case TXN -> keys.txn((TxnRequest) request, maxResponseBytes);
+            case COMPACTION -> keys.compact((CompactionRequest) request);
+            case ALARM -> alarms.execute((AlarmRequest) request);
+            case QUOTA_ALARM -> alarms.execute((QuotaAlarmRequest) request);
+            case LEASE_GRANT -> leases.grant((LeaseGrantRequest) request, user);
+            case LEASE_REVOKE -> leases.revoke(((LeaseRevokeRequest) request).getID());
+            case LEASE_EXPIRE -> leases.expire((ExpireLeasesRequest) request, command.term());
+            case LEASE_CHECKPOINT -> leases.checkpoint((CheckpointLeasesRequest) request, command.term());
+            case MEMBER_PUBLISH -> {
+                store.members().publish((PublishMemberRequest) request);
+                yield KvResult.of(store.keys().revision());
+            }
+            case STORE_COMPARE -> {
+                commit.run(); // Batch boundaries differ between members, so commit to hash the same state everywhere.
+                freeze.accept(command.index());
+                yield comparisons.begin((CompareStoresRequest) request, command.index());
+            }
+            case STORE_HASH -> comparisons.recordHash((StoreHashRequest) request);
+            case TREE -> {
+                TreeRequest writes = (TreeRequest) request;
+                yield writes.getTerm() == 0 || writes.getTerm() == command.term()
+                        ? tree.execute(writes, user, command.awaited())
+                        : KvResult.failed(KvError.LEADER_CHANGED);
+            }
+            case AUTH -> auth.execute((ChangeAuthRequest) request);
+            case ACCESS -> auth.execute((ChangeAccessRequest) request);
+            case SET_TOKEN_KEY -> {
+                if (auth.setTokenKey(((SetTokenKeyRequest) request).getTokenKey())) {
+                    comparisons.onStoresRepaired();
+                }
+                yield KvResult.of(store.keys().revision());
+            }
+            case ATOMIC_WRITE ->
+                atomicWrites.execute((AtomicWriteRequest) request, user, command.term(), maxResponseBytes);
+            case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(((RaiseFeatureLevelRequest) request).getLevel());
+            case SKIP_REVISIONS -> skipRevisions(decoded.origin().clockMillis());
+        };
+    }
+
+    private KvResult skipRevisions(long clockMillis) {
+        long revision = store.keys().revision();
+        long next = RestoredRevisions.nextRevisionAfterRestore(revision, clockMillis);
+        store.keys().skipRevisions(next - revision, false);
+        store.revisionTimes().recordTime(next, clockMillis);
+        return KvResult.of(next);
+    }
+
+    private KvResult raiseFeatureLevel(int level) {
+        if (Integer.compareUnsigned(level, FeatureLevel.SUPPORTED) > 0) {
+            throw new UnsupportedFeatureException("cluster feature level " + Integer.toUnsignedString(level));
+        }
+        store.featureLevel().raise(level);
+        return KvResult.of(store.keys().revision());
+    }
+
+    /** Returns and clears the store hashes that were found to differ from the majority since the last call. */
+    List<StoreHashRequest> takeMismatches() {
+        return comparisons.takeMismatches();
+    }
+}

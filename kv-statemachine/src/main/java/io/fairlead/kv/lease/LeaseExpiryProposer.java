@@ -1,0 +1,202 @@
+package io.fairlead.kv.lease;
+
+import com.google.protobuf.MessageLite;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.proto.CheckpointLeasesRequest;
+import io.fairlead.kv.proto.ExpireLeasesRequest;
+import io.fairlead.kv.proto.ExpireLeasesResponse;
+import io.fairlead.kv.proto.LeaseCheckpoint;
+import io.fairlead.kv.proto.ResponseHeader;
+import io.fairlead.raft.NotAcceptedException;
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.spi.Clock;
+import io.fairlead.raft.spi.Worker;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes lease expiries and checkpoints of remaining TTLs on the leader. One batch is in flight at a time, and takes
+ * about 1 ms to apply. Each batch is followed by a pause as long as it took, or up to three times as long while clients
+ * are writing, so that a mass expiry cannot starve other writes.
+ *
+ * <p><b>Threads:</b> the lease worker thread only.
+ */
+final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
+    /** The interval at which the leader checks lease deadlines. */
+    static final long TICK_NANOS = 250_000_000;
+
+    /**
+     * Shortens a suspension of expiry slightly, so that the lease is due at the next tick even if that tick comes
+     * early.
+     */
+    private static final long JITTER_MILLIS = 20;
+
+    private static final long RETRY_NANOS = 500_000_000;
+    /**
+     * Caps the extra pause between expiry batches. Longer batch latencies come from the network or the disks, not from
+     * competing writes.
+     */
+    private static final long MAX_EXTRA_PAUSE_NANOS = 10_000_000;
+
+    private static final int MAX_EXPIRED = 50;
+    private static final int MAX_CHECKPOINTS = 250;
+    private static final int MAX_IDLE_CHECKPOINTS = 10_000;
+
+    private final RaftGroup<KvResult> group;
+    private final KvStore store;
+    private final Worker worker;
+    private final Clock clock;
+    private final QuorumClock leaseClock;
+    private final LeaseDeadlines times;
+    private final long term;
+    private final LeaseBrake brake;
+    private ExpireLeasesRequest.Builder expired = ExpireLeasesRequest.newBuilder();
+    private CheckpointLeasesRequest.Builder checkpoints = CheckpointLeasesRequest.newBuilder();
+    /** The applied index to expect if no client has written since the last batch. */
+    private long expectedIndex;
+
+    private boolean inFlight;
+    private boolean isStopped;
+
+    LeaseExpiryProposer(
+            RaftGroup<KvResult> group,
+            KvStore store,
+            Worker worker,
+            Clock clock,
+            QuorumClock leaseClock,
+            LeaseDeadlines times,
+            long term,
+            LeaseBrake brake) {
+        this.group = group;
+        this.store = store;
+        this.worker = worker;
+        this.clock = clock;
+        this.leaseClock = leaseClock;
+        this.times = times;
+        this.term = term;
+        this.brake = brake;
+    }
+
+    /** Proposes the expiries and checkpoints that are due, unless a batch is in flight. */
+    void proposeDueExpiries() {
+        if (!isStopped && !inFlight && store.isOpen()) {
+            proposeBatch(leaseClock.confirmedMillis());
+        }
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    private void proposeBatch(long nowMillis) {
+        expired = ExpireLeasesRequest.newBuilder().setTerm(term);
+        checkpoints = CheckpointLeasesRequest.newBuilder().setTerm(term);
+        times.visitDueLeases(nowMillis, this);
+        CompletionStage<KvResult> last = null;
+        if (checkpoints.getCheckpointsCount() > 0) {
+            last = propose(
+                    KvCommand.Kind.LEASE_CHECKPOINT, checkpoints.build()); // A later checkpoint replaces a failed one.
+        }
+        ExpireLeasesRequest expiries = expired.build();
+        if (expiries.getIDsCount() > 0) {
+            last = propose(KvCommand.Kind.LEASE_EXPIRE, expiries);
+        }
+        if (last != null) {
+            inFlight = true;
+            long startNanos = clock.nanoTime();
+            var unused = last.handle((result, failure) -> {
+                worker.execute(() -> onBatchCompleted(expiries, result, clock.nanoTime() - startNanos));
+                return true;
+            });
+        }
+    }
+
+    private void onBatchCompleted(ExpireLeasesRequest expiries, @Nullable KvResult result, long elapsedNanos) {
+        if (!store.isOpen()) {
+            stop(); // The group has stopped, which also fails the proposals that were in flight.
+            return;
+        }
+        boolean isDone = result != null && !result.isError();
+        int expiredCount = isDone && expiries.getIDsCount() > 0 ? parseExpiredCount(result) : 0;
+        expiries.getIDsList().subList(expiredCount, expiries.getIDsCount()).forEach(times::retryExpiry);
+        long applied = store.appliedIndex();
+        long pauseNanos =
+                elapsedNanos + (applied > expectedIndex ? Math.min(2 * elapsedNanos, MAX_EXTRA_PAUSE_NANOS) : 0);
+        expectedIndex = applied;
+        worker.schedule(isDone ? pauseNanos : RETRY_NANOS, () -> {
+            inFlight = false;
+            proposeDueExpiries();
+        });
+    }
+
+    private static int parseExpiredCount(@Nullable KvResult result) {
+        return result == null
+                ? 0
+                : (int) result.toMessage(ResponseHeader.getDefaultInstance(), ExpireLeasesResponse.parser())
+                        .getExpired();
+    }
+
+    /**
+     * Checkpoints the remaining TTL of leases that were not renewed recently, for the next leader. Completes when the
+     * entry is applied.
+     */
+    CompletionStage<Boolean> checkpointIdleLeases() {
+        checkpoints = CheckpointLeasesRequest.newBuilder().setTerm(term);
+        times.visitIdleLeases(leaseClock.confirmedMillis(), MAX_IDLE_CHECKPOINTS, this);
+        return checkpoints.getCheckpointsCount() == 0
+                ? CompletableFuture.completedFuture(true)
+                : propose(KvCommand.Kind.LEASE_CHECKPOINT, checkpoints.build()).thenApply(result -> !result.isError());
+    }
+
+    @Override
+    public void onExpired(long id) {
+        if (brake.holds(id)) {
+            times.suspendExpiry(id, leaseClock.confirmedMillis() + LeaseBrake.HOLD_MILLIS - JITTER_MILLIS);
+        } else {
+            expired.addIDs(id);
+        }
+    }
+
+    @Override
+    public void onCheckpointDue(long id, long remainingSeconds) {
+        checkpoints.addCheckpoints(LeaseCheckpoint.newBuilder().setID(id).setRemainingTTL(remainingSeconds));
+    }
+
+    @Override
+    public boolean hasCapacity() {
+        return expired.getIDsCount() < MAX_EXPIRED && checkpoints.getCheckpointsCount() < MAX_CHECKPOINTS;
+    }
+
+    /**
+     * Clears the TTL checkpoints of leases that have since been renewed.
+     *
+     * @param obsolete the checkpoints as recorded in the log
+     * @return a stage that completes when this member has applied the change
+     */
+    CompletionStage<Boolean> clearCheckpoints(List<LeaseCheckpoint> obsolete) {
+        CheckpointLeasesRequest.Builder cleared =
+                CheckpointLeasesRequest.newBuilder().setTerm(term);
+        for (LeaseCheckpoint checkpoint : obsolete) {
+            cleared.addCheckpoints(LeaseCheckpoint.newBuilder().setID(checkpoint.getID()));
+        }
+        return propose(KvCommand.Kind.LEASE_CHECKPOINT, cleared.build()).thenApply(result -> {
+            if (result.isError()) {
+                throw new NotAcceptedException(
+                        Refusal.NOT_LEADER, 0, result.error().message());
+            }
+            worker.execute(() -> obsolete.forEach(
+                    checkpoint -> times.clearCheckpoint(checkpoint.getID(), checkpoint.getRemainingTTL())));
+            return true;
+        });
+    }
+
+    private CompletionStage<KvResult> propose(KvCommand.Kind kind, MessageLite request) {
+        expectedIndex++;
+        return group.propose(KvCommand.encode(kind, new KvCommand.Origin(0, clock.wallMillis(), "", 0), request));
+    }
+}

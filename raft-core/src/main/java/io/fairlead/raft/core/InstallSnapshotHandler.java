@@ -1,0 +1,138 @@
+package io.fairlead.raft.core;
+
+import static io.fairlead.raft.core.Invariant.check;
+
+import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.InstallSnapshot;
+import io.fairlead.raft.message.InstallSnapshotReply;
+import io.fairlead.raft.message.InstallSnapshotReply.Status;
+import io.fairlead.raft.message.SnapshotMeta;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles InstallSnapshot on a follower (§7, figure 13). The leader offers a snapshot; this member fetches it, restores
+ * its state machine, and restarts its log after it. Only one snapshot is in progress at a time.
+ */
+final class InstallSnapshotHandler {
+    private final RaftServer server;
+    private final ReplicatedLog log;
+    private final AppendEntriesHandler appendHandler;
+    private final long self;
+
+    private @Nullable SnapshotMeta snapshot;
+    private long from;
+    private boolean installing;
+
+    InstallSnapshotHandler(RaftServer server, AppendEntriesHandler appendHandler) {
+        this.server = server;
+        this.log = server.log;
+        this.appendHandler = appendHandler;
+        this.self = server.settings.memberId();
+    }
+
+    boolean isInProgress() {
+        return snapshot != null;
+    }
+
+    /**
+     * Returns whether the state machine is being restored from a snapshot. No entries may be applied until that ends.
+     */
+    boolean isInstalling() {
+        return installing;
+    }
+
+    void onSnapshotOffer(InstallSnapshot offer, long now) {
+        if (!appendHandler.acceptLeaderMessage(
+                offer.from(), offer.term(), appendHandler.recordIfNewer(offer.term(), 0), now)) {
+            return;
+        }
+        SnapshotMeta offered = offer.snapshot();
+        EntryId last = offered.lastIncluded();
+        if (last.index() <= log.commitIndex()) {
+            long localTerm = log.termAt(last.index());
+            check(
+                    localTerm == TermIndex.UNKNOWN || localTerm == last.term(),
+                    () -> "snapshot " + last + " contradicts the committed entry " + localTerm + ":" + last.index()
+                            + " (State Machine Safety, §5.4.3)");
+            appendHandler.queueAcknowledgment(offer.from(), log.commitIndex(), 0, 0);
+        } else if (log.contains(last)) {
+            appendHandler.recordLogMatch(last.index());
+            appendHandler.commitTo(last.index());
+            appendHandler.queueAcknowledgment(offer.from(), last.index(), 0, 0);
+        } else if (isCurrentSnapshot(offered.id()) && (installing || from == offer.from())) {
+            sendStatus(offer.from(), offered.id(), Status.FETCHING);
+        } else if (!installing) {
+            // Accept the snapshot even if its configuration lacks this member: the entry that adds the member may come
+            // later, and may need its acknowledgment to commit. If another leader offered the same snapshot before,
+            // switch to the new sender, because the previous one may be down.
+            snapshot = offered;
+            from = offer.from();
+            server.outbox.fetchSnapshot(from, offered);
+        }
+    }
+
+    private boolean isCurrentSnapshot(long snapshotId) {
+        return snapshot != null && snapshot.id() == snapshotId;
+    }
+
+    private void sendStatus(long to, long snapshotId, Status status) {
+        server.send(new InstallSnapshotReply(self, to, server.term(), snapshotId, status, 0));
+    }
+
+    /**
+     * Cancels the fetch if the snapshot's entries have arrived by replication. A fetch from a dead leader would
+     * otherwise keep this member from campaigning.
+     */
+    void cancelFetchIfObsolete() {
+        SnapshotMeta current = snapshot;
+        if (current != null && !installing && log.contains(current.lastIncluded())) {
+            snapshot = null;
+            server.outbox.cancelSnapshotFetch(current.id());
+        }
+    }
+
+    /** Starts installing a snapshot that has been fetched completely and is durable. */
+    void onSnapshotReceived(SnapshotMeta received) {
+        if (!isCurrentSnapshot(received.id()) || installing) {
+            return;
+        }
+        // If the log has caught up during the fetch, installing the snapshot could undo applied entries (§7).
+        if (received.lastIncluded().index() <= log.commitIndex()) {
+            snapshot = null;
+            return;
+        }
+        installing = true;
+        server.outbox.installSnapshot(received);
+    }
+
+    /** Reports to the leader that a snapshot could not be fetched or is corrupt. */
+    void onSnapshotFailed(long snapshotId) {
+        if (isCurrentSnapshot(snapshotId) && !installing) {
+            snapshot = null;
+            if (server.leader() != 0 && server.leader() != self) {
+                sendStatus(server.leader(), snapshotId, Status.FAILED);
+            }
+        }
+    }
+
+    /**
+     * Updates the log after the state machine was restored from a snapshot. A log that contains the snapshot's last
+     * entry is kept, because this member may have acknowledged later entries. Any other log is too short or conflicts
+     * with the snapshot, and is discarded (figure 13, rules 6 and 7).
+     */
+    void onSnapshotInstalled(SnapshotMeta installed, long now) {
+        check(installing && isCurrentSnapshot(installed.id()), "only the requested snapshot may be installed");
+        snapshot = null;
+        installing = false;
+        EntryId last = installed.lastIncluded();
+        if (log.contains(last)) {
+            appendHandler.commitTo(last.index());
+            log.skipToSnapshot(last.index());
+        } else if (last.index() > log.commitIndex()) {
+            server.logEditor.reset(installed, now);
+        }
+        if (server.leader() != 0 && server.leader() != self) {
+            appendHandler.queueAcknowledgment(server.leader(), last.index(), 0, 0);
+        }
+    }
+}

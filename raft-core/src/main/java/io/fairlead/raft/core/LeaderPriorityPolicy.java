@@ -1,0 +1,38 @@
+package io.fairlead.raft.core;
+
+import io.fairlead.raft.message.Configuration;
+
+/**
+ * Transfers leadership to a voter with a higher election priority. Attempts are rate-limited across terms, because a
+ * member that cannot keep the leadership would otherwise receive it again and again.
+ */
+final class LeaderPriorityPolicy {
+    /** The number of election timeouts between two attempts to transfer leadership. */
+    private static final int RETRY_TIMEOUTS = 20;
+
+    private final RaftServer server;
+    private long nextAttempt = Progress.NEVER;
+
+    LeaderPriorityPolicy(RaftServer server) {
+        this.server = server;
+    }
+
+    /** Transfers leadership to a responsive voter with a higher priority, if one has all committed entries. */
+    void transferToPreferredLeader(Leadership leadership, long now) {
+        if (leadership.transfer().isPending() || now < nextAttempt || !server.eligibility.hasHigherPriorityVoter()) {
+            return;
+        }
+        Configuration configuration = server.configuration();
+        int ownPriority = configuration.priority(server.settings.memberId());
+        Progress preferred = SuccessorSelector.selectByPriority(
+                leadership,
+                configuration,
+                progress -> configuration.priority(progress.peer) > ownPriority
+                        && leadership.hasRecentContact(progress.peer, now)
+                        && progress.matchIndex() >= server.log.commitIndex());
+        if (preferred != null) {
+            nextAttempt = now + RETRY_TIMEOUTS * server.settings.electionTimeoutNanos();
+            leadership.transfer().start(0, preferred.peer, now);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.fairlead.raft.core;
+
+import io.fairlead.raft.message.Entry;
+import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.EntryKind;
+import io.fairlead.raft.message.Standing;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repair mode, in which a member recovers after it has lost acknowledged entries or a vote. Raft assumes that this
+ * never happens (dissertation §3.8); ADR 0008 has the safety argument for this extension.
+ *
+ * <p>The member proposes a no-op entry, the <em>marker</em>, with the random ID of its current process run. The marker
+ * is newer than anything that the member acknowledged before the loss. Once the marker is committed and durable on this
+ * member, so is every entry that was committed with those acknowledgments.
+ *
+ * <p>Until then, the member does not campaign, and votes only for candidates that have all entries it may have lost. If
+ * its term or vote may be lost too, it does not vote, and its responses do not count toward a quorum.
+ *
+ * <p>Repair ends only when its end is recorded on disk, because other members rely on this one from then on.
+ */
+final class RepairMode {
+    private final RaftServer server;
+    private final ReplicatedLog log;
+    private final long processRun;
+    private final ClusterBootstrap bootstrap;
+
+    private Standing standing;
+    private final @Nullable EntryId lostUpTo;
+    private long sequence;
+    private long markerIndex;
+    private long nextMarkerAt = Long.MIN_VALUE;
+    private long finalBatch;
+    private String endReason = "";
+
+    /** Creates the repair state. {@code processRun} must be different on every start of this member. */
+    RepairMode(RaftServer server, RestoredState restored, long processRun, long now) {
+        this.server = server;
+        this.log = server.log;
+        this.standing = restored.standing();
+        this.lostUpTo = restored.lostUpTo();
+        this.processRun = processRun;
+        this.bootstrap = new ClusterBootstrap(server, processRun, now);
+    }
+
+    Standing repairState() {
+        return standing;
+    }
+
+    boolean isActive() {
+        return standing != Standing.WHOLE;
+    }
+
+    /**
+     * Returns whether repair mode allows a vote for a candidate whose log ends at {@code last}. The candidate is
+     * compared with the log as it was before the loss; otherwise it could win without a committed entry (§5.4.1). A
+     * member that may have lost a vote, or does not know how many entries it lost, cannot vote at all.
+     */
+    boolean mayVoteFor(EntryId last) {
+        return standing == Standing.WHOLE
+                || (standing == Standing.REFILLING && lostUpTo != null && last.isAtLeastAsUpToDateAs(lostUpTo));
+    }
+
+    ClusterBootstrap bootstrap() {
+        return bootstrap;
+    }
+
+    /** Records the index of an appended entry if it is this member's repair marker. */
+    void onAppended(Entry entry) {
+        if (isActive() && entry.source() == processRun && entry.kind() == EntryKind.NO_OP) {
+            markerIndex = entry.index();
+        }
+    }
+
+    /** Clears the repair marker if truncating the log to {@code lastIndex} has removed it. */
+    void onTruncated(long lastIndex) {
+        if (markerIndex > lastIndex) {
+            markerIndex = 0;
+        }
+    }
+
+    /** Clears the repair marker after a snapshot has replaced the log. */
+    void onLogReset() {
+        markerIndex = 0;
+    }
+
+    /** Advances the repair or the cluster bootstrap. Called at the end of every step. */
+    void advanceRepair(long now) {
+        if (!isActive() || finalBatch != 0) {
+            return;
+        }
+        bootstrap.sendProbesIfDue(now);
+        if (bootstrap.areAllLogsEmpty()) {
+            completeBootstrap(now);
+        } else if (server.leader() != 0) {
+            repairFromLeader(now);
+        }
+    }
+
+    /**
+     * Leaves repair mode to bootstrap the cluster. This member first uses up its vote in the highest term that any
+     * voter reported, because it may have voted in that term with a previous disk (§5.2).
+     */
+    private void completeBootstrap(long now) {
+        long term = Math.max(1, Math.max(server.term(), bootstrap.latestTerm()));
+        if (term > server.term()) {
+            server.roles.becomeFollower(term, 0, "bootstrapping the cluster", now);
+        }
+        server.persistent.voteIfNotVoted(server.settings.memberId());
+        finishRepair("bootstrapping the cluster, because all voters have empty logs");
+    }
+
+    private void repairFromLeader(long now) {
+        if (markerIndex != 0 && markerIndex <= Math.min(log.commitIndex(), log.durableIndex())) {
+            // This member may have lost its vote of this term. Recording a vote for the elected leader keeps it from
+            // voting for a second candidate (§5.2).
+            server.persistent.voteIfNotVoted(server.leader());
+            finishRepair("received all entries up to index " + markerIndex + " from the leader");
+        } else if (markerIndex == 0 && now >= nextMarkerAt) {
+            nextMarkerAt = now + server.settings.electionTimeoutNanos();
+            server.propose(Entry.proposal(EntryKind.NO_OP, processRun, ++sequence, ByteBuffer.allocate(0)), now);
+        }
+    }
+
+    private void finishRepair(String reason) {
+        endReason = reason;
+        finalBatch = server.persistent.endRepair();
+    }
+
+    /** Leaves repair mode once the disk batch that records the end of the repair is durable. */
+    void onPersisted(long batch) {
+        if (finalBatch != 0 && batch >= finalBatch) {
+            finalBatch = 0;
+            standing = Standing.WHOLE;
+            server.outbox.onRepairFinished(endReason);
+            if (server.leader() != 0) {
+                server.appendHandler.repeatAcknowledgment();
+            }
+        }
+    }
+
+    /** Returns the time at which the next bootstrap probe or repair marker is due. */
+    long deadline() {
+        if (!isActive() || finalBatch != 0) {
+            return Long.MAX_VALUE;
+        }
+        return Math.min(bootstrap.deadline(), server.leader() != 0 && markerIndex == 0 ? nextMarkerAt : Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,55 @@
+package io.fairlead.raft.core;
+
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.Entry;
+import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.HardState;
+import io.fairlead.raft.message.Standing;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that a member recovers from disk when it starts.
+ *
+ * @param hardState the last written term and vote
+ * @param beforeFirst the entry that precedes the log's first one: the snapshot or compaction point
+ * @param last the log's last entry
+ * @param terms the first entry of every term in the log, in order
+ * @param configurations the configuration that was active at {@code beforeFirst}, and all later ones, in order
+ * @param tail the newest entries, ending with {@code last}
+ * @param appliedIndex the last index that the state machine has applied
+ * @param standing the repair state; if the member {@linkplain Standing#hasLost() has lost} entries, the log may be
+ *     outdated and end before {@code appliedIndex}
+ * @param fresh whether this member has never taken part in the group
+ * @param lostUpTo an upper bound for the lost entries, in the up-to-date order of §5.4.1; null if nothing was lost or
+ *     the extent is unknown
+ */
+public record RestoredState(
+        HardState hardState,
+        EntryId beforeFirst,
+        EntryId last,
+        List<EntryId> terms,
+        List<ConfigurationAt> configurations,
+        List<Entry> tail,
+        long appliedIndex,
+        Standing standing,
+        boolean fresh,
+        @Nullable EntryId lostUpTo) {
+
+    /** Creates a recovered state with no known upper bound for lost entries. */
+    public RestoredState(
+            HardState hardState,
+            EntryId beforeFirst,
+            EntryId last,
+            List<EntryId> terms,
+            List<ConfigurationAt> configurations,
+            List<Entry> tail,
+            long appliedIndex,
+            Standing standing,
+            boolean fresh) {
+        this(hardState, beforeFirst, last, terms, configurations, tail, appliedIndex, standing, fresh, null);
+    }
+
+    /** A configuration and the ID of its log entry, which is {@link EntryId#ZERO} for the initial configuration. */
+    public record ConfigurationAt(EntryId id, Configuration configuration) {}
+}

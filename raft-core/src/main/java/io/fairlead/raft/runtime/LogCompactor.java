@@ -1,0 +1,111 @@
+package io.fairlead.raft.runtime;
+
+import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.core.RestoredState.ConfigurationAt;
+import io.fairlead.raft.spi.LogStore;
+import io.fairlead.raft.spi.Worker;
+import java.io.IOException;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the oldest log entries once a snapshot or the state machine has made their effects durable. Recent entries
+ * are retained for lagging followers.
+ *
+ * <p><b>Threads:</b> the loop decides what to delete, and the background worker deletes it.
+ *
+ * <p><b>Failure:</b> a failed compaction is logged, and retried when more entries can be deleted.
+ */
+final class LogCompactor {
+    private static final Logger log = LoggerFactory.getLogger(LogCompactor.class);
+
+    private final long groupId;
+    private final RetentionPolicy retention;
+    private final LogStore entries;
+    private final ConfigurationFile configurations;
+    private final Worker background;
+    private final LongConsumer compacted;
+    private long writtenConfigurationIndex;
+    private long lastTargetIndex;
+    private boolean running;
+    private boolean blockedByFollower;
+
+    /**
+     * Creates the log compactor of a group.
+     *
+     * @param writtenConfiguration the index of the configuration that is stored in the configuration file
+     * @param compacted receives the log's new first index, on the background worker
+     */
+    LogCompactor(
+            long groupId,
+            RaftConfig config,
+            LogStore entries,
+            ConfigurationFile configurations,
+            long writtenConfiguration,
+            Worker background,
+            LongConsumer compacted) {
+        this.groupId = groupId;
+        this.retention = new RetentionPolicy(config.retainedEntries(), config.retainedBytes());
+        this.entries = entries;
+        this.configurations = configurations;
+        this.writtenConfigurationIndex = writtenConfiguration;
+        this.background = background;
+        this.compacted = compacted;
+    }
+
+    /**
+     * Starts a compaction if enough entries can be deleted. It never goes beyond {@code durableIndex}: the log holds
+     * this member's only durable copy of later commands, so a crash would lose them (§7).
+     */
+    void maybeCompact(RaftServer server, long appliedIndex, long durableIndex, long now) {
+        blockedByFollower = false;
+        if (running || durableIndex <= lastTargetIndex) {
+            return;
+        }
+        RetentionPolicy.LogExtent log =
+                new RetentionPolicy.LogExtent(server.firstIndex(), server.lastIndex(), entries.sizeBytes());
+        long minTarget = lastTargetIndex + Math.max(1, retention.retainedEntryCount(log) / 8);
+        long desiredTarget = retention.desiredCompactionIndex(log, Math.min(appliedIndex, durableIndex));
+        long target = retention.allowedCompactionIndex(log, desiredTarget, server.compactableUpTo(desiredTarget, now));
+        if (target < minTarget || target < server.firstIndex()) {
+            blockedByFollower = desiredTarget >= minTarget;
+            return;
+        }
+        ConfigurationAt configuration = server.configurationAt(target);
+        running = true;
+        background.execute(() -> compact(target, configuration));
+        lastTargetIndex = target;
+    }
+
+    private void compact(long target, ConfigurationAt configuration) {
+        try {
+            // Save the configuration before deleting its entry (§7). Otherwise a restart would restore an older
+            // configuration, and count majorities among the wrong members.
+            if (configuration.id().index() > writtenConfigurationIndex
+                    && configuration.id().index() <= target) {
+                configurations.write(configuration);
+                writtenConfigurationIndex = configuration.id().index();
+            }
+            entries.compact(target + 1);
+            log.debug("log compacted: group={} index={}", groupId, target);
+        } catch (IOException e) {
+            log.warn("log compaction failed: group={} index={}", groupId, target, e);
+        }
+        // Report the first index even after a failure, because some entries may already have been deleted.
+        compacted.accept(entries.firstIndex());
+    }
+
+    /**
+     * Returns whether compaction is waiting for a follower that still needs the entries, and should be retried later.
+     */
+    boolean isBlockedByFollower() {
+        return blockedByFollower;
+    }
+
+    /** Records that the running compaction has ended, so that another can start. */
+    void onCompactionFinished() {
+        running = false;
+    }
+}

@@ -1,0 +1,60 @@
+package io.fairlead.raft.runtime;
+
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.Member;
+import io.fairlead.raft.spi.Transport;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Registers the addresses of all groups' members with the transport, and removes each one when no group uses it.
+ *
+ * <p><b>Threads:</b> any. Updates for the same member are serialized.
+ */
+final class PeerRegistry {
+    private final long self;
+    private final Transport transport;
+    private final ConcurrentHashMap<Long, Peer> peers = new ConcurrentHashMap<>();
+
+    private record Peer(String address, SortedSet<Long> groups) {}
+
+    PeerRegistry(long self, Transport transport) {
+        this.self = self;
+        this.transport = transport;
+    }
+
+    /** Registers the other members of a group's configuration with the transport. */
+    void add(long groupId, Configuration configuration) {
+        for (Member member : configuration.members()) {
+            if (member.id() != self) {
+                peers.compute(member.id(), (id, existing) -> {
+                    if (existing == null || !existing.address().equals(member.address())) {
+                        transport.addPeer(id, member.address());
+                    }
+                    SortedSet<Long> groups = new TreeSet<>(existing == null ? new TreeSet<>() : existing.groups());
+                    groups.add(groupId);
+                    return new Peer(member.address(), groups);
+                });
+            }
+        }
+    }
+
+    /** Returns the sorted IDs of all peers that at least one group uses. */
+    SortedSet<Long> members() {
+        return new TreeSet<>(peers.keySet());
+    }
+
+    /** Records that a group no longer uses a peer, and removes the peer from the transport if no other group does. */
+    void remove(long groupId, long memberId) {
+        peers.computeIfPresent(memberId, (id, existing) -> {
+            SortedSet<Long> groups = new TreeSet<>(existing.groups());
+            groups.remove(groupId);
+            if (groups.isEmpty()) {
+                transport.removePeer(id);
+                return null;
+            }
+            return new Peer(existing.address(), groups);
+        });
+    }
+}

@@ -1,6 +1,0 @@
-package io.fairlead.raft.runtime;
-
-import java.util.concurrent.CompletableFuture;
-
-/** A loop task with a caller's future. If the group stops first, the task does not run and {@code done} fails. */
-record Request(CompletableFuture<?> done, LoopTask task) {}

@@ -1,0 +1,296 @@
+package io.fairlead.raft.runtime;
+
+import io.fairlead.raft.RaftException;
+import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.message.FetchSnapshotChunk;
+import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.SnapshotChunk;
+import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.spi.StateMachine;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates taking, sending, fetching and installing a group's snapshots, and the log compaction that follows.
+ *
+ * <p><b>Threads:</b> the loop. Reports arrive on other workers, and are only queued there.
+ */
+final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher.Listener {
+    private static final long RETRY_NANOS = 1_000_000_000L;
+    private static final long IN_USE_NANOS = 30_000_000_000L;
+
+    private final GroupContext<?> parts;
+    private final HostContext host;
+    private final Inbox inbox;
+    private final EventDispatcher events;
+    private final PublishedState published;
+    private final ProposalTracker<?> proposals;
+    private final Consumer<ApplierTask> applier;
+    private final Supplier<RaftServer> core;
+    private final Snapshotter snapshots;
+    private final SnapshotSender sender;
+    private final SnapshotFetcher fetcher;
+    private final LogCompactor compactor;
+    private long durableIndex;
+    private boolean installing;
+    private @Nullable IOException lastFailure;
+    private @Nullable SnapshotMeta fetching;
+    private long fetchingFrom;
+    private long fetchingSince;
+    private long submissionsBeforeSnapshot;
+    private boolean compactionScheduled;
+
+    /**
+     * Creates the snapshot coordinator of a group.
+     *
+     * @param core supplies the Raft core, which does not exist yet when this constructor runs
+     */
+    SnapshotCoordinator(
+            GroupContext<?> parts,
+            Recovery recovery,
+            Inbox inbox,
+            EventDispatcher events,
+            PublishedState published,
+            ProposalTracker<?> proposals,
+            Consumer<ApplierTask> applier,
+            Supplier<RaftServer> core) {
+        this.parts = parts;
+        this.host = parts.host();
+        this.inbox = inbox;
+        this.events = events;
+        this.published = published;
+        this.proposals = proposals;
+        this.applier = applier;
+        this.core = core;
+        GroupWorkers workers = parts.workers();
+        this.snapshots = new Snapshotter(
+                parts.groupId(),
+                parts.snapshots(),
+                host.config().snapshotEveryEntries(),
+                parts.random(),
+                applier,
+                workers.snapshots(),
+                workers.notifier(),
+                host.clock(),
+                this);
+        this.sender = new SnapshotSender(
+                parts.groupId(),
+                parts.snapshots(),
+                host.transport(),
+                workers.background(),
+                host.snapshotRates().outgoing(),
+                host.clock());
+        this.fetcher = new SnapshotFetcher(
+                parts.groupId(),
+                host.memberId(),
+                parts.snapshots(),
+                host.transport(),
+                workers.background(),
+                host.snapshotRates().incoming(),
+                host.config().electionTimeout().toNanos(),
+                this);
+        this.compactor = new LogCompactor(
+                parts.groupId(),
+                host.config(),
+                parts.log(),
+                parts.configurations(),
+                recovery.writtenConfigurationIndex(),
+                workers.background(),
+                first -> inbox.offer(now -> onCompacted(first, now)));
+        this.durableIndex = parts.stateMachine().durableIndex();
+    }
+
+    /** Reports the latest stored snapshot to the core at startup, so that the core can offer it to followers. */
+    void start(long now) {
+        SnapshotMeta latest = snapshots.latest();
+        if (latest != null) {
+            core.get().onSnapshotAvailable(latest, now);
+        }
+    }
+
+    /** Handles a snapshot chunk or chunk request, on any thread. Returns false for other messages. */
+    boolean receive(RaftMessage message) {
+        if (message instanceof FetchSnapshotChunk fetch) {
+            sender.onChunkRequest(fetch);
+            return true;
+        }
+        if (message instanceof SnapshotChunk chunk) {
+            fetcher.onChunk(chunk);
+            return true;
+        }
+        return false;
+    }
+
+    /** Requests a snapshot of the current state, and completes {@code done} with its last included index. */
+    void requestSnapshot(CompletableFuture<Long> done) {
+        snapshots.requestSnapshot(done, published.appliedIndex());
+    }
+
+    /** Starts a snapshot or a log compaction if one is due, now that {@code index} is applied. */
+    void onApplied(long index, long durable, long now) {
+        durableIndex = durable;
+        snapshots.onApplied(index, durable);
+        compact(now);
+    }
+
+    /** Fails all pending snapshot requests because the group is stopping. */
+    void failPendingRequests(RaftException failure) {
+        snapshots.failPendingRequests(failure);
+    }
+
+    /** Cancels any snapshot download. Must run on the background worker. */
+    void close() {
+        fetcher.close();
+    }
+
+    /** Provides a snapshot at {@code minIndex} or later, for a follower that needs entries that have been compacted. */
+    void provideSnapshot(long minIndex) {
+        SnapshotMeta latest = snapshots.latest();
+        if (latest != null && latest.lastIncluded().index() >= minIndex) {
+            inbox.offer(now -> core.get().onSnapshotAvailable(latest, now));
+        } else {
+            snapshots.requestForFollower(minIndex, published.appliedIndex());
+        }
+    }
+
+    /** Starts to write the state that the applier has captured. Called on the applier's thread. */
+    void onSnapshotCaptured(SnapshotMeta draft, StateMachine.Snapshot state) {
+        snapshots.write(draft, state);
+    }
+
+    @Override
+    public void onSnapshotWritten(SnapshotMeta snapshot, long elapsedNanos) {
+        inbox.offer(now -> {
+            events.onSnapshotTaken(snapshot, elapsedNanos);
+            published.publishFailedSnapshots(0);
+            snapshots.onWritten(snapshot, published.appliedIndex(), durableIndex);
+            core.get().onSnapshotAvailable(snapshot, now);
+            deleteObsolete();
+            compact(now);
+        });
+    }
+
+    /** Describes the snapshots that have failed since one was last taken or installed; empty if there are none. */
+    List<String> describeFailures() {
+        long failed = published.failedSnapshots();
+        return failed == 0
+                ? List.of()
+                : List.of("cannot write a snapshot, so the log keeps growing: failed_attempts=" + failed + " cause="
+                        + String.valueOf(lastFailure).replaceAll("\\R", " "));
+    }
+
+    private void deleteObsolete() {
+        if (fetching == null && !installing && !sender.hasServedWithin(IN_USE_NANOS)) {
+            snapshots.deleteObsolete();
+        }
+    }
+
+    @Override
+    public void onSnapshotWriteFailed(IOException cause) {
+        inbox.offer(now -> {
+            lastFailure = cause;
+            published.publishFailedSnapshots(published.failedSnapshots() + 1);
+            snapshots.onWriteFailed(cause);
+            parts.workers()
+                    .loop()
+                    .schedule(
+                            RETRY_NANOS,
+                            () -> inbox.offer(later -> snapshots.takeSnapshotIfNeeded(published.appliedIndex())));
+        });
+    }
+
+    @Override
+    public void onStateMachineFailed(RuntimeException cause) {
+        inbox.onFatalError("the state machine could not write a snapshot", cause);
+    }
+
+    /** Starts to download a snapshot that a peer has offered. */
+    void fetch(long from, SnapshotMeta snapshot) {
+        fetching = snapshot;
+        fetchingFrom = from;
+        fetchingSince = host.clock().nanoTime();
+        submissionsBeforeSnapshot = proposals.submissionCount();
+        fetcher.start(from, snapshot, core.get().term(), snapshots.cancelDeletions());
+    }
+
+    /** Cancels the download of a snapshot that is no longer needed. */
+    void cancelFetch(long snapshotId) {
+        clearCurrentFetch(snapshotId);
+        fetcher.finishFetch(snapshotId);
+    }
+
+    /** Marks a snapshot download as ended, unless a download of another snapshot has replaced it. */
+    private void clearCurrentFetch(long snapshotId) {
+        if (fetching != null && fetching.id() == snapshotId) {
+            fetching = null;
+        }
+    }
+
+    @Override
+    public void onSnapshotFetched(SnapshotMeta snapshot) {
+        inbox.offer(now -> {
+            clearCurrentFetch(snapshot.id());
+            core.get().onSnapshotReceived(snapshot, now);
+            if (!installing) {
+                fetcher.finishFetch(snapshot.id());
+            }
+        });
+    }
+
+    @Override
+    public void onSnapshotFetchFailed(SnapshotMeta snapshot) {
+        inbox.offer(now -> {
+            clearCurrentFetch(snapshot.id());
+            core.get().onSnapshotFailed(snapshot.id(), now);
+        });
+    }
+
+    /**
+     * Queues a downloaded snapshot for the applier to restore (§7). It shares the queue with committed entries, so no
+     * earlier entry can be applied on top of the snapshot and take effect twice.
+     */
+    void install(SnapshotMeta snapshot) {
+        installing = true;
+        applier.accept(new ApplierTask.Restore(snapshot));
+    }
+
+    /** Completes the installation of a snapshot that the state machine has restored. Called on the applier's thread. */
+    void onSnapshotRestored(SnapshotMeta snapshot) {
+        inbox.offer(now -> {
+            installing = false;
+            events.onSnapshotInstalled(snapshot, fetchingFrom, now - fetchingSince);
+            fetcher.finishFetch(snapshot.id());
+            published.publishFailedSnapshots(0);
+            snapshots.onInstalled(snapshot);
+            core.get().onSnapshotInstalled(snapshot, now);
+            proposals.onSnapshotRestored(snapshot.lastIncluded().term(), submissionsBeforeSnapshot);
+            deleteObsolete();
+        });
+    }
+
+    private void compact(long now) {
+        RaftServer server = core.get();
+        compactor.maybeCompact(server, server.appliedIndex(), Math.max(durableIndex, snapshots.latestIndex()), now);
+        if (compactor.isBlockedByFollower() && !compactionScheduled) {
+            compactionScheduled = true;
+            parts.workers()
+                    .loop()
+                    .schedule(
+                            RETRY_NANOS,
+                            () -> inbox.offer(later -> {
+                                compactionScheduled = false;
+                                compact(later);
+                            }));
+        }
+    }
+
+    private void onCompacted(long firstIndex, long now) {
+        compactor.onCompactionFinished();
+        core.get().onCompacted(firstIndex);
+        compact(now); // A newer snapshot may have been written during the compaction.
+    }
+}

@@ -1,0 +1,12 @@
+package io.fairlead.raft.netty;
+
+import io.fairlead.raft.spi.Transport;
+
+/** The configuration and services that all connections of a transport share. */
+record TransportContext(
+        NettyTransportConfig config,
+        IoBackend io,
+        Resolver resolver,
+        Counters counters,
+        LogSuppressor logSuppressor,
+        Transport.Receiver receiver) {}
