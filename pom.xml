@@ -473,6 +473,9 @@
         <groups/>
         <excludedGroups/>
         <test.quiet>false</test.quiet>
+        <test.timeout>12m</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests> <!-- most modules do not have the test -->
       </properties>
     </profile>
     <profile>
@@ -481,7 +484,6 @@
       <properties>
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
         <enforcer.skip>true</enforcer.skip>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <forkCount>1</forkCount>
       </properties>
     </profile>
