@@ -18,8 +18,8 @@ public interface ComparisonListener {
     /**
      * Called when a member's hash differs from that of the majority.
      *
-     * @param mismatch the member and its hash. It may describe an earlier store of that member, because replaying the log
-     *     repeats this call
+     * @param mismatch the member and its hash. It may describe an earlier store of that member, because replaying the
+     *     log repeats this call
      */
     void found(StoreHashRequest mismatch);
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store is read twice. The first pass computes the size and layout of the file, which its header contains. The
  * second pass produces the contents. A backup of any size therefore needs no temporary disk space and leaves no files
- * after a failure. The store retains old versions until the backup is closed. If it
- * {@linkplain KvStore#abortSlowReads needs their space} before that, the next step throws {@link IllegalStateException}.
+ * after a failure. The store retains old versions until the backup is closed. If it {@linkplain KvStore#abortSlowReads
+ * needs their space} before that, the next step throws {@link IllegalStateException}.
  *
  * <p><b>Threads:</b> one at a time; calls may block on disk I/O. Any thread may call {@link #close}. {@link #measure}
  * and {@link #next} each do a small part of the work, so that other tasks can run in between.

@@ -255,9 +255,9 @@ public final class KvStore {
 
     /**
      * Returns a revision after which no key in the ranges was put or deleted; 0 if none ever was. This is the revision
-     * of the last change, also if that has been compacted, with two exceptions: it is the current revision if the ranges
-     * have about 100,000 present and deleted keys, and it may be that of a deletion nearby where hundreds of deletions
-     * have been compacted. This scans the ranges, so do not call it on an event loop.
+     * of the last change, also if that has been compacted, with two exceptions: it is the current revision if the
+     * ranges have about 100,000 present and deleted keys, and it may be that of a deletion nearby where hundreds of
+     * deletions have been compacted. This scans the ranges, so do not call it on an event loop.
      */
     public long lastChange(List<KeyRange> ranges) {
         return readView(view -> LastChange.of(view, ranges));
@@ -449,7 +449,9 @@ public final class KvStore {
                         view -> SnapshotManifest.isUnverified(view.database().directory()));
     }
 
-    /** Ends the {@linkplain #isUnverified unverified} state if a majority of the voters has reported this store's hash. */
+    /**
+     * Ends the {@linkplain #isUnverified unverified} state if a majority of the voters has reported this store's hash.
+     */
     public void verify(StoreHashRequest own) {
         var unused = readView(view -> ComparisonExecutor.isConfirmedByMajority(view.table(StoreComparison.class), own)
                 && SnapshotManifest.markVerified(view.database().directory(), own.getIndex()));
@@ -644,7 +646,9 @@ public final class KvStore {
         return readView(View::flushedIndex);
     }
 
-    /** Starts an asynchronous flush, after which {@link #flushedIndex} is at least the current {@link #appliedIndex}. */
+    /**
+     * Starts an asynchronous flush, after which {@link #flushedIndex} is at least the current {@link #appliedIndex}.
+     */
     public void startFlush() {
         var unused = readView(view -> {
             view.startFlush();

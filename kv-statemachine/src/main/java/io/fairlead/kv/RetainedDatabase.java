@@ -35,7 +35,8 @@ public final class RetainedDatabase implements AutoCloseable {
     }
 
     /**
-     * Creates a state machine with everything that was written to the database, flushed or not. The previous machine must be closed.
+     * Creates a state machine with everything that was written to the database, flushed or not. The previous machine
+     * must be closed.
      *
      * @return the new machine; this object must still be closed
      * @throws IllegalStateException if the database {@linkplain #isReplaced was replaced}

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A command must see the uncommitted changes of its predecessor in the same batch. Each pair of commands gets its own keys,
- * leases, user and limits, so that usage which is counted on first use is counted in the middle of a batch.
+ * A command must see the uncommitted changes of its predecessor in the same batch. Each pair of commands gets its own
+ * keys, leases, user and limits, so that usage which is counted on first use is counted in the middle of a batch.
  */
 class CommandPairBatchTest {
     private long index;
@@ -78,7 +78,10 @@ class CommandPairBatchTest {
         }
     }
 
-    /** Two leases with one key each, and a user who may write only the first key. The user and the prefix are at their limits. */
+    /**
+     * Two leases with one key each, and a user who may write only the first key. The user and the prefix are at their
+     * limits.
+     */
     private static final class Fixture {
         private final String prefix;
         private final Origin user;

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Lease requests reflect every committed entry, even if the store of the leader (1) or a follower (2) lacks the last one. */
+/**
+ * Lease requests reflect every committed entry, even if the store of the leader (1) or a follower (2) lacks the last
+ * one.
+ */
 class LaggingStoreLeaseTest {
     private static final long LEASE = 7;
     private static final long TTL = 60;

@@ -68,7 +68,7 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
         StringBuilder text = new StringBuilder("seed " + scenario.seed() + " fails: " + report.what());
         text.append("\nto reproduce: -Dfairlead.seed=").append(scenario.seed());
         text.append("\npage: ").append(writeReport(scenario.seed(), report.page()));
-        text.append("\nof ").append(scenario.plan().faults().size()).append(" faults, these are enough:");
+        text.append("\nof ").append(scenario.plan().faults().size()).append(" faults, these reproduce the failure:");
         shrunk.scenario().plan().faults().forEach(fault -> text.append("\n  ").append(fault));
         throw new AssertionError(text.append('\n').append(report.text()).toString());
     }

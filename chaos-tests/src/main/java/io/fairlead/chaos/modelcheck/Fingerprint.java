@@ -32,7 +32,6 @@ final class Fingerprint {
             "heartbeatDeadline",
             "ackedSendNanos",
             "contactNanos",
-            "countingArrivalNanos",
             "quorumArrivalNanos",
             "lastVoteNanos",
             "latency",
@@ -44,18 +43,15 @@ final class Fingerprint {
             "newestSentNanos",
             "steps",
             "timeoutNanos",
-            "batches",
             "lastBatchNumber",
             "batch",
             "number",
             "life",
             "processRun",
-            "quiet",
             "quiesced",
             "quiescence", // Groups never quiesce here, because no node heartbeats are simulated.
             "outbox",
             "settings",
-            "dispatch",
             "dispatcher");
 
     /** The server components that have several references. Each is hashed only once, through the server. */
@@ -65,9 +61,7 @@ final class Fingerprint {
             "PersistentState",
             "ConfigurationHistory",
             "Elections",
-            "Following",
             "AppendEntriesHandler",
-            "ForwardedProposals",
             "ProposalForwarder");
 
     private static final Map<Class<?>, Field[]> FIELDS = new ConcurrentHashMap<>();

@@ -76,7 +76,7 @@ class RaftSimulationExtensionTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("K1 total is constant")
                 .hasMessageContaining("-Dfairlead.seed=")
-                .hasMessageContaining("these are enough:");
+                .hasMessageContaining("these reproduce the failure:");
     }
 
     @Test

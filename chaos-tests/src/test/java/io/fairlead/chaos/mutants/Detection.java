@@ -19,7 +19,7 @@ import java.util.TreeMap;
 record Detection(long seed, int runs, String detectedBy) {
     private static final Path FILE = Path.of("src/test/resources/mutants/found.txt");
     private static final String HEADER =
-            "# Written by Survey: bug, the first seed that finds it, seeds it took, what noticed.";
+            "# Written by Survey: bug, the first seed that finds it, the number of seeds tried, the check that failed.";
 
     /** Reads the recorded detections, by bug ID. */
     static Map<String, Detection> readAll() {

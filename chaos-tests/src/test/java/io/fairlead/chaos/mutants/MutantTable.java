@@ -17,8 +17,7 @@ final class MutantTable {
 
     /** Renders the expected Markdown table. */
     static String render(List<Bug> bugs, Map<String, Detection> findings) {
-        StringBuilder text =
-                new StringBuilder("| bug | in the paper | seeds needed | what noticed |\n|---|---|---|---|\n");
+        StringBuilder text = new StringBuilder("| Bug | Violates | Seeds needed | Detected by |\n|---|---|---|---|\n");
         for (Bug bug : bugs) {
             Detection finding = findings.get(bug.id());
             text.append("| ")

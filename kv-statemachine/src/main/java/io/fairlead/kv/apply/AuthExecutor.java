@@ -33,8 +33,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes users, roles and permissions, by etcd's rules. An API token, and the anonymous callers of a protocol, are each
- * stored as a user without a password, so that backups, limits and permission checks need no separate rules for them.
+ * Changes users, roles and permissions, by etcd's rules. An API token, and the anonymous callers of a protocol, are
+ * each stored as a user without a password, so that backups, limits and permission checks need no separate rules for
+ * them.
  *
  * <p><b>Threads:</b> the applier thread only.
  */

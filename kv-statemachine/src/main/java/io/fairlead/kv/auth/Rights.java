@@ -92,7 +92,9 @@ public final class Rights {
         return isRoot || writable.covers(range);
     }
 
-    /** Returns whether the caller has no credentials, and these are the permissions of its protocol's anonymous role. */
+    /**
+     * Returns whether the caller has no credentials, and these are the permissions of its protocol's anonymous role.
+     */
     public boolean isAnonymous() {
         return isAnonymous;
     }

@@ -120,7 +120,9 @@ public final class StoreComparer implements AutoCloseable {
         worker.schedule(ComparisonSchedule.MISMATCH_INTERVAL.toNanos(), this::checkForCorruption);
     }
 
-    /** Makes the members' {@linkplain TokenKeys token keys} equal, and then rechecks an alarm that they may have caused. */
+    /**
+     * Makes the members' {@linkplain TokenKeys token keys} equal, and then rechecks an alarm that they may have caused.
+     */
     private void repairTokenKey() {
         if (group.isStopped()) {
             return;

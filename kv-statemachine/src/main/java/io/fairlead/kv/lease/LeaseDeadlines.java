@@ -8,8 +8,8 @@ import java.util.Arrays;
  * a single write and a scan skips almost all pages.
  *
  * <p>A lease is due when it expires or needs a TTL checkpoint. It needs a checkpoint after half of its remaining time,
- * but after no less than {@value #MIN_CHECKPOINT_SECONDS} s, and at most {@value #MAX_CHECKPOINT_SECONDS} s after its previous
- * checkpoint. A lease that is renewed every third of its TTL never needs one.
+ * but after no less than {@value #MIN_CHECKPOINT_SECONDS} s, and at most {@value #MAX_CHECKPOINT_SECONDS} s after its
+ * previous checkpoint. A lease that is renewed every third of its TTL never needs one.
  *
  * <p><b>Threads:</b> the lease worker thread only. <b>Memory:</b> 24 bytes per lease, plus 5 to 11 in the hash table.
  */

@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a checkpoint in the log records less than <i>T</i> as the remaining time, the next leader would use that
  *       value. The checkpoint is therefore cleared through the log before the response is sent.
  *   <li>An expiry includes the term of the leader that decided it, and has no effect in another term.
- *   <li>Lease time advances only while a quorum confirms the leader (see {@link QuorumClock}), and not during a
- *       process pause. Expiries and checkpoints use only confirmed time, so they are correct whenever they are committed.
- *       The members' clocks do not need to be synchronized, but must not drift apart by
- *       more than one election timeout during <i>T</i>.
+ *   <li>Lease time advances only while a quorum confirms the leader (see {@link QuorumClock}), and not during a process
+ *       pause. Expiries and checkpoints use only confirmed time, so they are correct whenever they are committed. The
+ *       members' clocks do not need to be synchronized, but must not drift apart by more than one election timeout
+ *       during <i>T</i>.
  * </ul>
  *
  * <p><b>A lease that is not renewed expires</b>, even if the leader changes, because its remaining time is periodically

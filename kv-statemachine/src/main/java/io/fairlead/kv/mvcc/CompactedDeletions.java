@@ -17,8 +17,9 @@ import org.rocksdb.RocksIterator;
 
 /**
  * Remembers where keys were deleted after a compaction has removed the deletions themselves, so that {@link LastChange}
- * does not move with compactions. It is a bounded set of disjoint key spans, each with the revision of its last deletion.
- * When there are too many, close neighbors become one span. Members that compact the same history get the same spans.
+ * does not move with compactions. It is a bounded set of disjoint key spans, each with the revision of its last
+ * deletion. When there are too many, close neighbors become one span. Members that compact the same history get the
+ * same spans.
  *
  * <p><b>Threads:</b> the compactor's; {@link #lastDeletionRevision}, any.
  */

@@ -49,7 +49,10 @@ public final class Compactor {
     private final AtomicLong reclaimsRequested = new AtomicLong();
     private CompactedDeletions deletions;
     private long reclaimsBegun;
-    /** Whether files may hold deleted versions that {@link #deletedBytes} does not count, such as those from before a restart. */
+    /**
+     * Whether files may hold deleted versions that {@link #deletedBytes} does not count, such as those from before a
+     * restart.
+     */
     private boolean mayHaveOldDeletions;
 
     private boolean isRewritePending;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
- * Writes keys. All changes between two calls of {@link #finishCommit} form one RocksDB batch, and are visible only through
- * this writer until then. The changes between {@link #beginWrite} and {@link #endWrite} share one revision.
+ * Writes keys. All changes between two calls of {@link #finishCommit} form one RocksDB batch, and are visible only
+ * through this writer until then. The changes between {@link #beginWrite} and {@link #endWrite} share one revision.
  *
  * <p>A large write is flushed to the database in several batches. Readers see none of them until the last is published.
  * After a crash, the partial write is {@linkplain #rollBackUnfinishedWrite rolled back}, so that the command can be

@@ -46,7 +46,8 @@ final class PastVersionReader {
     /**
      * Reads the version of a key that was live at a revision, if any.
      *
-     * @param newest the key's live version, which is newer than that revision; null if it has none. May be {@code found}
+     * @param newest the key's live version, which is newer than that revision; null if it has none. May be
+     *     {@code found}
      */
     boolean find(byte[] key, long revision, @Nullable StoredVersion newest, StoredVersion found) {
         // Without bounds a search would pass over all that a compaction has deleted of other keys.

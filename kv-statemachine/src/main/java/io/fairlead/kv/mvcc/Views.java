@@ -34,7 +34,10 @@ public final class Views {
         }
     }
 
-    /** Whether the newest view's skipped revisions are provisional. Takes no reference: every linearizable read calls it. */
+    /**
+     * Whether the newest view's skipped revisions are provisional. Takes no reference: every linearizable read calls
+     * it.
+     */
     public boolean awaitsRevisionSkip() {
         View view = current;
         return view != null && view.state().skipped().isProvisional();

@@ -397,7 +397,8 @@ public final class KvDatabase {
     }
 
     /**
-     * Aborts RocksDB's compactions, including {@link #compactFiles}. Do not write to the database until they are resumed.
+     * Aborts RocksDB's compactions, including {@link #compactFiles}. Do not write to the database until they are
+     * resumed.
      */
     public void abortCompactions() {
         db.abortAllCompactions();

@@ -31,8 +31,8 @@ public record SnapshotManifest(long lastIncludedIndex, long appliedIndex) {
     }
 
     /**
-     * Checks a received database. If it is from an earlier release and ends before {@code claimed}, commands may or may not
-     * be missing, and it is marked as {@linkplain #isUnverified unverified}.
+     * Checks a received database. If it is from an earlier release and ends before {@code claimed}, commands may or may
+     * not be missing, and it is marked as {@linkplain #isUnverified unverified}.
      *
      * @param found the applied index in its files
      * @throws IOException if it is not the state at {@code claimed}; the cause is then a {@link StorageException}

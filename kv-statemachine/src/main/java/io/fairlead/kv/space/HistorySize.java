@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * How many bytes a compaction up to each revision would free. Each revision is read once, and sizes are kept in a few hundred
- * buckets.
+ * How many bytes a compaction up to each revision would free. Each revision is read once, and sizes are kept in a few
+ * hundred buckets.
  *
  * <p><b>Threads:</b> the quota's worker.
  */

@@ -21,12 +21,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the store within its quota. A write that does not fit is rejected before it enters the log, and the NOSPACE alarm makes all
- * members reject such writes. Deletes and compactions are always accepted. If this quota compacts history, a write that does not fit
- * waits for that, and is rejected only if live data fills the store.
+ * Keeps the store within its quota. A write that does not fit is rejected before it enters the log, and the NOSPACE
+ * alarm makes all members reject such writes. Deletes and compactions are always accepted. If this quota compacts
+ * history, a write that does not fit waits for that, and is rejected only if live data fills the store.
  *
- * <p>The size is an estimate of what the store would take without obsolete records. It is measured every second and before a
- * rejection; writes in between are added to it.
+ * <p>The size is an estimate of what the store would take without obsolete records. It is measured every second and
+ * before a rejection; writes in between are added to it.
  *
  * <p><b>Threads:</b> any may call; the state belongs to a worker of its own.
  */

@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the oldest history when the store approaches its quota. History may fill 80% of the space that live data leaves, and is
- * then cut to 50% of that space. More is compacted only for a write that needs it.
+ * Compacts the oldest history when the store approaches its quota. History may fill 80% of the space that live data
+ * leaves, and is then cut to 50% of that space. More is compacted only for a write that needs it.
  *
- * <p>Any member can propose the compaction. Followers start later than the leader, so that normally only the leader does.
+ * <p>Any member can propose the compaction. Followers start later than the leader, so that normally only the leader
+ * does.
  *
  * <p><b>Threads:</b> the quota's worker.
  */

@@ -105,8 +105,8 @@ public final class LimitTable implements KeyUsageTracker {
     }
 
     /**
-     * Returns the error if a put exceeds a limit; {@link #rejectionResult} adds the details. Deletions in the same transaction
-     * do not free capacity for its puts.
+     * Returns the error if a put exceeds a limit; {@link #rejectionResult} adds the details. Deletions in the same
+     * transaction do not free capacity for its puts.
      *
      * @param keys the state before the command
      */

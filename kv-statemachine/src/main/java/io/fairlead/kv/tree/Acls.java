@@ -103,8 +103,8 @@ public final class Acls {
     }
 
     /**
-     * Whether an entry can be stored. The server checks the name in an {@code x509} entry before it proposes it, because
-     * the result may depend on the JDK.
+     * Whether an entry can be stored. The server checks the name in an {@code x509} entry before it proposes it,
+     * because the result may depend on the JDK.
      */
     public static boolean isValid(ZnodeAcl entry) {
         return switch (entry.getScheme()) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * worker publishes the index with the new range and then reads the latest view's revision, after which the watcher is
  * live. So either the applier sees the range, or the worker sees the change in the view.
  *
- * <p><b>Threads:</b> the applier thread calls {@link #onCommitted} and {@link #onSnapshotRestored}; the watch worker thread calls
- * the rest.
+ * <p><b>Threads:</b> the applier thread calls {@link #onCommitted} and {@link #onSnapshotRestored}; the watch worker
+ * thread calls the rest.
  */
 final class ChangeFeed {
     private final Views views;

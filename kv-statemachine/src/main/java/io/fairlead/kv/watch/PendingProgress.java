@@ -1,8 +1,8 @@
 package io.fairlead.kv.watch;
 
 /**
- * The unanswered progress requests of a stream. Only the lowest and the highest revision are kept, so every advance between the
- * two is reported: a request never waits for a later one.
+ * The unanswered progress requests of a stream. Only the lowest and the highest revision are kept, so every advance
+ * between the two is reported: a request never waits for a later one.
  *
  * <p><b>Threads:</b> any.
  */

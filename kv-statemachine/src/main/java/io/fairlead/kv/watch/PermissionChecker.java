@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Ends the watchers that have lost their permission while their keys do not change. One timer serves all streams, because
- * no write marks the expiry of a token.
+ * Ends the watchers that have lost their permission while their keys do not change. One timer serves all streams,
+ * because no write marks the expiry of a token.
  *
  * <p><b>Threads:</b> the watch worker thread.
  */

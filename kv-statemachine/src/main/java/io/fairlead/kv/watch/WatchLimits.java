@@ -25,8 +25,8 @@ record WatchLimits(int revisions, long bytes) {
     }
 
     /**
-     * Returns how many messages may be sent to large groups per {@link WatchLoop#BATCHING_INTERVAL_NANOS} before their events are
-     * batched.
+     * Returns how many messages may be sent to large groups per {@link WatchLoop#BATCHING_INTERVAL_NANOS} before their
+     * events are batched.
      */
     int batchingThreshold() {
         return Math.min(500, revisions);

@@ -1,8 +1,8 @@
 package io.fairlead.raft.core;
 
 /**
- * The longest time that a quorum has recently taken to respond to this leader. On a slow network the leader waits longer
- * before it steps down: its successor would have the same network, and an election takes several round trips.
+ * The longest time that a quorum has recently taken to respond to this leader. On a slow network the leader waits
+ * longer before it steps down: its successor would have the same network, and an election takes several round trips.
  */
 final class QuorumLatency {
     private static final int ROUND_TRIPS = 4;

@@ -19,8 +19,8 @@
  *   <li>Membership changes (§6): {@link ConfigurationSteps} and {@link MembershipChange}.
  *   <li>Snapshots (§7): {@link SnapshotOffers} and {@link InstallSnapshotHandler}.
  *   <li>Linearizable reads (§8): {@link ReadRounds}, {@link LeaderReads} and {@link LeaderLease}.
- *   <li>Extensions: {@link LeadershipTransfer}; {@link RepairMode} for members that have lost data; {@link LeaderQuiescence},
- *       which stops the heartbeats of idle groups.
+ *   <li>Extensions: {@link LeadershipTransfer}; {@link RepairMode} for members that have lost data;
+ *       {@link LeaderQuiescence}, which stops the heartbeats of idle groups.
  * </ol>
  *
  * <p>{@code PaperFiguresTest} runs figures 7 and 8 of the paper, and is a good place to start a debugger.
@@ -46,12 +46,12 @@
  *       {@link Leadership#propose} appends it to the log in memory.
  *   <li>At the end of the step, {@link LogReplicator#replicateTo} sends the entry to the followers, and
  *       {@link PersistentState#persist} starts the leader's own disk write in parallel.
- *   <li>On each follower, {@link AppendEntriesHandler#onAppendEntries} checks that the preceding entry matches, and appends the
- *       new one. The follower acknowledges it after the sync.
+ *   <li>On each follower, {@link AppendEntriesHandler#onAppendEntries} checks that the preceding entry matches, and
+ *       appends the new one. The follower acknowledges it after the sync.
  *   <li>Acknowledgments and the leader's own sync both lead to {@link Leadership#advanceCommit}, which commits the
  *       entry once a majority has it on disk. Followers learn the commit index from the leader's next message.
- *   <li>On every member, {@link ReplicatedLog#applyCommitted} passes the committed entry to {@link Outbox#apply}. The runtime
- *       applies it and returns the result to the client.
+ *   <li>On every member, {@link ReplicatedLog#applyCommitted} passes the committed entry to {@link Outbox#apply}. The
+ *       runtime applies it and returns the result to the client.
  * </ol>
  *
  * <h2>Invariants</h2>

@@ -329,7 +329,7 @@ final class Applier<R> {
 
     /**
      * Completes the reads whose read index has been applied. A read that completed earlier could miss a write that
-     * another member has already acknowledged (D§6.4, step 4).
+     * another member has already acknowledged (dissertation §6.4, step 4).
      */
     private void releaseReads() {
         WaitingReads next;

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects whether a member's disk has lost votes or entries that the member may have acknowledged, and records the loss
- * until it is repaired. Raft assumes that this state survives (D§3.8). A member that ignored the loss could vote twice
- * in a term, or help to elect a leader that lacks a committed entry.
+ * until it is repaired. Raft assumes that this state survives (dissertation §3.8). A member that ignored the loss could
+ * vote twice in a term, or help to elect a leader that lacks a committed entry.
  */
 final class DataLossDetector {
     private static final Logger log = LoggerFactory.getLogger(DataLossDetector.class);

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs a group's events and delivers them to its listeners, in the order that {@link RaftListener} specifies.
  *
- * <p><b>Threads:</b> the loop. The log writer and the applier also call {@link #notifyListeners} with their measurements.
+ * <p><b>Threads:</b> the loop. The log writer and the applier also call {@link #notifyListeners} with their
+ * measurements.
  */
 final class EventDispatcher implements Listeners {
     private static final Logger log = LoggerFactory.getLogger(EventDispatcher.class);

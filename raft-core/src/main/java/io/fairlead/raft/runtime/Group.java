@@ -126,7 +126,10 @@ public final class Group<R> implements RaftGroup<R> {
         return effects.snapshots().receive(message) || (!loop.isHalted() && inbox.receive(message));
     }
 
-    /** Notifies the core that a node is alive, has restarted or is unreachable. See {@link RaftServer#onNodeStatusChanged}. */
+    /**
+     * Notifies the core that a node is alive, has restarted or is unreachable. See
+     * {@link RaftServer#onNodeStatusChanged}.
+     */
     void onNodeStatus(long member, long processRun, long lastContactNanos) {
         inbox.offer(now -> server.onNodeStatusChanged(member, processRun, lastContactNanos, now));
     }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Handles requests to the leader that bypass the log: forwards this member's requests to the leader, and passes
  * incoming ones to the handler while this member leads. The Raft core is not involved.
  *
- * <p><b>Threads:</b> the loop, except for {@link #tryReserveBytes} and {@link #setHandler}. Handlers and callbacks run on the
- * notifier.
+ * <p><b>Threads:</b> the loop, except for {@link #tryReserveBytes} and {@link #setHandler}. Handlers and callbacks run
+ * on the notifier.
  *
  * <p><b>Memory:</b> at most {@value #MAX_OUTGOING_BYTES} bytes of outgoing requests in flight, and
  * {@value #MAX_INCOMING_BYTES} bytes of pending incoming requests. Further requests are rejected.

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 
 /**
  * Batches proposals. While others are in flight, new ones accumulate until there are as many as in flight, or
- * {@value #TARGET_BATCH_SIZE}. A single proposal is sent immediately. Under load, rounds become fewer and larger, which saves
- * wake-ups, frames and syncs on every member. There is no timer: the completion of the proposals in flight releases the
- * rest.
+ * {@value #TARGET_BATCH_SIZE}. A single proposal is sent immediately. Under load, rounds become fewer and larger, which
+ * saves wake-ups, frames and syncs on every member. There is no timer: the completion of the proposals in flight
+ * releases the rest.
  *
  * <p><b>Threads:</b> the loop.
  *

@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
  * Submits proposals to the core, queues them while there is no leader, retries them when that is safe, and fails them
  * on timeout. This hides a failover from callers.
  *
- * <p><b>At most once:</b> a retry of a proposal that is still in some log could execute the command twice (§8, D§6.3).
- * A proposal is therefore retried only if it was rejected before it reached a log, or if this member has applied an
- * entry of a later term. Each attempt has its own sequence number, so a late rejection cannot be mistaken for that of a
- * newer attempt.
+ * <p><b>At most once:</b> a retry of a proposal that is still in some log could execute the command twice (§8,
+ * dissertation §6.3). A proposal is therefore retried only if it was rejected before it reached a log, or if this
+ * member has applied an entry of a later term. Each attempt has its own sequence number, so a late rejection cannot be
+ * mistaken for that of a newer attempt.
  *
  * <p><b>Threads:</b> the loop. Failure callbacks run on the notifier, because they are application code.
  */

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Tracks linearizable reads. All reads that arrive in one step share one ReadIndex request (D§6.4). A rejected request
- * is retried with a new ID until the reads time out.
+ * Tracks linearizable reads. All reads that arrive in one step share one ReadIndex request (dissertation §6.4). A
+ * rejected request is retried with a new ID until the reads time out.
  *
  * <p><b>Threads:</b> the loop. The applier completes reads, except that the loop completes those that use an executor
  * and need not wait. The notifier reports failures.
@@ -76,7 +76,7 @@ final class ReadTracker {
 
     /**
      * Requests one read index for all reads of this step. Reads never join an earlier request, because its index could
-     * miss a write that completed before they began (D§6.4).
+     * miss a write that completed before they began (dissertation §6.4).
      */
     void requestReadIndex(RaftServer server, long now) {
         if (arrived.isEmpty()) {
@@ -116,7 +116,7 @@ final class ReadTracker {
 
     /**
      * Completes the reads once this member has applied {@code index}. Knowing that the index is committed is not
-     * enough: a lagging state machine would return stale data (D§6.4, step 4).
+     * enough: a lagging state machine would return stale data (dissertation §6.4, step 4).
      */
     private void completeWhenApplied(ReadBatch batch, long index) {
         batch.readIndex = index;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes this member's snapshots, one at a time. The applier captures the state, and the snapshot worker writes it while
- * further commands are applied (D§5.1.1).
+ * further commands are applied (dissertation §5.1.1).
  *
  * <p><b>Threads:</b> the loop, except for {@link #write}.
  *

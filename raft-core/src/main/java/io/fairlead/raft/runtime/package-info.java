@@ -4,7 +4,7 @@
  *
  * <p>A group's work is divided into stages. Each stage owns its state, runs on one worker (usually a thread), and
  * handles everything in its queue as one batch. "The loop" is the stage that owns the core. "The notifier" is the
- * worker that reports failures to callers. In comments, § refers to the Raft paper, and D§ to the Raft dissertation.
+ * worker that reports failures to callers. A bare § refers to the Raft paper.
  *
  * <h2>Reading order</h2>
  *
@@ -22,7 +22,7 @@
  *
  * <ol>
  *   <li><b>Candidate, loop.</b> The timer of {@code GroupLoop} fires and ticks the core, which asks for pre-votes
- *       (D§9.6). Pre-votes change no persistent state, so they need no disk write.
+ *       (dissertation §9.6). Pre-votes change no persistent state, so they need no disk write.
  *   <li><b>Candidate, loop.</b> The transport puts the responses into the {@code Inbox}. With a majority, the core
  *       increments its term and votes for itself. It passes both to {@code Effects.persist}, with the RequestVote
  *       messages attached.
@@ -43,7 +43,7 @@
  *       {@code PendingProposals}, and queues it in the {@code Inbox}.
  *   <li><b>Loop.</b> {@code ProposalBatcher} groups the proposal with others, and {@code ProposalTracker} submits it to
  *       the core. A follower forwards it. The leader appends it, sends AppendEntries, and passes the entry to its own
- *       log writer at the same time (D§10.2.1).
+ *       log writer at the same time (dissertation §10.2.1).
  *   <li><b>Log writers.</b> Each member appends and syncs the entry. A follower then sends its acknowledgment, and the
  *       leader's log writer reports to its loop.
  *   <li><b>Leader, loop.</b> When a majority has synced the entry, the core commits it (§5.3) and calls

@@ -227,7 +227,8 @@ public final class Session<R> {
 
     /**
      * Advances {@code firstUnanswered} past completed commands. It stops at a command that is in flight or not yet
-     * stored in its slot, because the group would otherwise discard a result that a retry still needs (D§6.3).
+     * stored in its slot, because the group would otherwise discard a result that a retry still needs (dissertation
+     * §6.3).
      */
     private void advanceFirstUnanswered() {
         while (true) {

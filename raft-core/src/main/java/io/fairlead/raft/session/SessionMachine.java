@@ -201,7 +201,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
 
     /**
      * Adds a copy of the session table to a snapshot, unless the state machine stores the table itself. Without it, a
-     * member that restored the snapshot would treat retries differently from the other members (D§6.3).
+     * member that restored the snapshot would treat retries differently from the other members (dissertation §6.3).
      */
     private Snapshot addSessionTable(Snapshot frozen) {
         if (persistentMachine != null) {

@@ -49,8 +49,8 @@ final class SessionRecord<R> {
     }
 
     /**
-     * Discards the cached results below {@code sequence}, which the client has acknowledged (D§6.3). The bound never
-     * decreases: otherwise a delayed duplicate whose result was discarded would be executed again.
+     * Discards the cached results below {@code sequence}, which the client has acknowledged (dissertation §6.3). The
+     * bound never decreases: otherwise a delayed duplicate whose result was discarded would be executed again.
      */
     void discardResultsBelow(long sequence, LongConsumer onDiscarded) {
         if (sequence <= firstUnanswered) {

@@ -14,8 +14,9 @@ sealed interface SessionRequest {
     /**
      * Opens a session.
      *
-     * @param sessionId the random session ID. A log index would not be unique, because disaster recovery reuses indexes, and
-     *     two clients could then share a session. Logs of older releases have 0, which means the entry's index
+     * @param sessionId the random session ID. A log index would not be unique, because disaster recovery reuses
+     *     indexes, and two clients could then share a session. Logs of older releases have 0, which means the entry's
+     *     index
      * @param timeoutNanos the session expires after this much log time without a command or keep-alive
      * @param maxResults the maximum number of cached results for the session
      * @param maxSessions the maximum number of sessions, including this one; the least recently used are evicted

@@ -27,7 +27,8 @@ final class SessionTable<R> {
 
     /**
      * Opens a session, and evicts the least recently used ones if the table is full. The limit comes from the log
-     * entry, because members with different local settings would evict different sessions and diverge (D§6.3).
+     * entry, because members with different local settings would evict different sessions and diverge (dissertation
+     * §6.3).
      */
     Answer<R> open(SessionRequest.Open open, long index) {
         while (!sessions.isEmpty() && sessions.size() >= open.maxSessions()) {
@@ -46,7 +47,7 @@ final class SessionTable<R> {
     }
 
     /**
-     * Executes a session's command at most once (§8, D§6.3).
+     * Executes a session's command at most once (§8, dissertation §6.3).
      *
      * <p>A duplicate gets the cached result; otherwise a retry after a lost response would take effect twice. A command
      * is rejected if its session is unknown or its result was discarded, because it may have been executed before. For
@@ -110,7 +111,8 @@ final class SessionTable<R> {
 
     /**
      * Advances the log time by a leader's clock reading, and removes expired sessions. Expiry must not use the local
-     * clock: one member would execute a command that another rejects, and their states would diverge (D§6.3).
+     * clock: one member would execute a command that another rejects, and their states would diverge (dissertation
+     * §6.3).
      */
     Answer<R> applyClockReading(SessionRequest.Clock clock, long term) {
         if (clock.term() == term) {

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The file that identifies the owner of a data directory. Without it, a member that is started on the wrong directory
- * would adopt another member's votes and entries. The file is written on first use and by {@linkplain #withRecoveryStarted
- * disaster recovery}.
+ * would adopt another member's votes and entries. The file is written on first use and by
+ * {@linkplain #withRecoveryStarted disaster recovery}.
  *
  * <p>The body of the {@link AtomicFile} is {@code version u32 | cluster id u64 | member id u64 | incarnation u64 |
  * first cluster id u64 | first incarnation u64 | unfinished u8}, big-endian.

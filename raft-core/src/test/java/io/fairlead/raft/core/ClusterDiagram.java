@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the text diagram that describes the initial state of a {@link ScriptedCluster}. Each line is one member, in the form
- * {@code ID OPTIONS: TERMS}. The terms are those of its log entries, with a bar after the last committed one. The
- * options are:
+ * Parses the text diagram that describes the initial state of a {@link ScriptedCluster}. Each line is one member, in
+ * the form {@code ID OPTIONS: TERMS}. The terms are those of its log entries, with a bar after the last committed one.
+ * The options are:
  *
  * <ul>
  *   <li>{@code term=}, {@code vote=}, {@code priority=} and {@code learner}.

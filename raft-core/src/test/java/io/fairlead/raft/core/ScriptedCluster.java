@@ -50,7 +50,9 @@ final class ScriptedCluster {
     private long now = 1_000 * MILLIS;
     private long lastSequence;
 
-    /** All messages sent since the last {@link #clearSentMessages}, oldest first, whether or not they were delivered. */
+    /**
+     * All messages sent since the last {@link #clearSentMessages}, oldest first, whether or not they were delivered.
+     */
     final List<RaftMessage> sent = new ArrayList<>();
 
     /** The messages that {@link #holdMessages} has delayed. */

@@ -35,7 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a {@link SteppedCluster}. Its disk survives restarts; a crash loses the log writes that were not synced. */
+/**
+ * A member of a {@link SteppedCluster}. Its disk survives restarts; a crash loses the log writes that were not synced.
+ */
 final class SteppedNode {
     static final String LOOP = "raft-loop";
     static final String LOG_WRITER = "raft-log";

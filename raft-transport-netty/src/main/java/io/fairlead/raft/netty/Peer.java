@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The outbound connections to another member: one link per lane, all on the same event loop.
  *
- * <p><b>Threads:</b> any thread may call {@link #link} and {@link #handshakeError}; all other methods run on the event loop.
+ * <p><b>Threads:</b> any thread may call {@link #link} and {@link #handshakeError}; all other methods run on the event
+ * loop.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
