@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,28 +33,36 @@ final class RecentChanges {
     private static final long MAX_DELAY_MILLIS = 2_000;
 
     private final Clock clock;
+    private final LongSupplier nanoTime;
     private final long maxBytes;
     private final MemoryBudget.Account account;
     private final Map<InstanceKey, Change> byKey = new LinkedHashMap<>(); // the oldest first
 
     /** Until this time, a delta lacks a removal for which there was no memory. */
-    private long incompleteUntilNanos = System.nanoTime();
+    private long incompleteUntilNanos;
 
     private long authRevision = -1;
-    private long permissionsChangedNanos = System.nanoTime();
+    private long permissionsChangedNanos;
 
     /** {@code removed} is the last state of a removed instance; null after any other change. */
     private record Change(long atNanos, @Nullable RegisteredInstance removed, long bytes) {}
 
     RecentChanges(Clock clock, MemoryBudget memory) {
+        this(clock, System::nanoTime, memory);
+    }
+
+    RecentChanges(Clock clock, LongSupplier nanoTime, MemoryBudget memory) {
         this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.incompleteUntilNanos = nanoTime.getAsLong();
+        this.permissionsChangedNanos = nanoTime.getAsLong();
         this.maxBytes = memory.maxBytes() / 8;
         // A reservation for a cache evicts nothing, so the eviction may take the lock that add holds.
         this.account = memory.open(MemoryBudget.Use.CACHES, this::clear);
     }
 
     synchronized void add(List<RegistryEvent> events) {
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         long nowMillis = clock.millis();
         evictExpired(now);
         for (RegistryEvent event : events) {
@@ -133,7 +142,7 @@ final class RecentChanges {
 
     /** Whether a {@linkplain #delta delta} that was built before this call has all removals. */
     synchronized boolean isComplete() {
-        return System.nanoTime() - incompleteUntilNanos >= 0;
+        return nanoTime.getAsLong() - incompleteUntilNanos >= 0;
     }
 
     /**
@@ -146,12 +155,12 @@ final class RecentChanges {
             return false;
         }
         authRevision = revision;
-        permissionsChangedNanos = System.nanoTime();
+        permissionsChangedNanos = nanoTime.getAsLong();
         return true;
     }
 
     private synchronized boolean havePermissionsChanged() {
-        return System.nanoTime() - permissionsChangedNanos <= TimeUnit.MILLISECONDS.toNanos(RETENTION_MILLIS);
+        return nanoTime.getAsLong() - permissionsChangedNanos <= TimeUnit.MILLISECONDS.toNanos(RETENTION_MILLIS);
     }
 
     /** Returns each changed instance in its current state, and each removed instance in its last state. */
@@ -180,7 +189,7 @@ final class RecentChanges {
 
     /** The registry's thread must not wait for the lock while a delta visits all instances. */
     private synchronized Map<InstanceKey, Change> copy() {
-        evictExpired(System.nanoTime());
+        evictExpired(nanoTime.getAsLong());
         return new LinkedHashMap<>(byKey);
     }
 }

@@ -52,7 +52,7 @@ final class HistoryTrimmer {
     private final AtomicLong publishedBytes;
     private final AtomicBoolean isRunning = new AtomicBoolean();
 
-    private record Entry(ByteString key, long bytes) {}
+    record Entry(ByteString key, long bytes) {}
 
     /** Does nothing unless {@code isEnabled} and there is a quota. */
     HistoryTrimmer(Replica replica, boolean isEnabled) {
@@ -174,7 +174,7 @@ final class HistoryTrimmer {
                 });
     }
 
-    private static TxnRequest.Builder deleteExcessTxn(List<Entry> versions, long share) {
+    static TxnRequest.Builder deleteExcessTxn(List<Entry> versions, long share) {
         versions.sort(Comparator.comparingLong(version -> -ConfigKeys.parseVersionNumber(version.key)));
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         long bytes = 0;

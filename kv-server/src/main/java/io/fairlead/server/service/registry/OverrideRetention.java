@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ final class OverrideRetention {
     private final RegistryCache cache;
     private final Worker worker;
     private final long retentionNanos;
+    private final LongSupplier nanoTime;
 
     /** Since when each instance is missing, by the fingerprint of the path in its key. */
     private volatile Map<Long, Long> missingSince = new ConcurrentHashMap<>();
@@ -53,11 +55,12 @@ final class OverrideRetention {
     private volatile Map<Long, Long> nextMissingSince = new ConcurrentHashMap<>();
     private volatile boolean hasMissing;
 
-    OverrideRetention(Replica replica, RegistryCache cache, Worker worker, Duration retention) {
+    OverrideRetention(Replica replica, RegistryCache cache, Worker worker, Duration retention, LongSupplier nanoTime) {
         this.replica = replica;
         this.cache = cache;
         this.worker = worker;
         this.retentionNanos = retention.toNanos();
+        this.nanoTime = nanoTime;
     }
 
     void start() {
@@ -118,7 +121,7 @@ final class OverrideRetention {
 
     private CompletionStage<Boolean> deleteExpired(long term, List<KeyValue> page) {
         RegistrySnapshot snapshot = cache.snapshot();
-        long now = replica.nanoTime();
+        long now = nanoTime.getAsLong();
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setTerm(term);
         for (KeyValue retained : page) {
             InstanceKey key = MalformedRecords.parseOrSkip(

@@ -1,0 +1,110 @@
+package io.fairlead.server.adapter.eureka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.service.registry.ChangeInfo;
+import io.fairlead.server.service.registry.InstanceBuilder;
+import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryEvent;
+import io.fairlead.server.service.registry.RegistrySnapshots;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RecentChangesTest {
+    private static final Duration RETENTION = Duration.ofMinutes(3);
+    private static final long NOW_MILLIS = 1_000_000;
+
+    private long nanos = -5;
+    private final RecentChanges changes = new RecentChanges(
+            Clock.fixed(Instant.ofEpochMilli(NOW_MILLIS), ZoneOffset.UTC),
+            () -> nanos,
+            new MemoryBudget(1 << 20, () -> nanos));
+
+    @Test
+    void changed_instance_is_in_delta_for_exactly_three_minutes() {
+        long oldestMillis = NOW_MILLIS - RETENTION.toMillis();
+
+        assertThat(idsInDelta(instance("kept", oldestMillis), instance("expired", oldestMillis - 1)))
+                .containsExactly("kept");
+    }
+
+    @Test
+    void removals_are_in_delta_for_exactly_three_minutes() {
+        changes.add(List.of(removal("a"), removal("b")));
+
+        nanos += RETENTION.toNanos();
+        assertThat(idsInDelta()).containsExactly("a", "b");
+        nanos++;
+        assertThat(idsInDelta()).isEmpty();
+    }
+
+    @Test
+    void second_removal_restarts_retention_of_that_instance_only() {
+        changes.add(List.of(removal("a"), removal("b")));
+        nanos++;
+        changes.add(List.of(removal("a")));
+
+        nanos += RETENTION.toNanos();
+        assertThat(idsInDelta()).containsExactly("a");
+    }
+
+    @Test
+    void change_with_old_timestamp_is_retained_from_its_arrival() {
+        RegisteredInstance late = instance("a", 1);
+        changes.add(List.of(new RegistryEvent(1, 1, RegistryEvent.Kind.REGISTERED, late, null)));
+
+        nanos += RETENTION.toNanos();
+        assertThat(idsInDelta(late)).containsExactly("a");
+        nanos++;
+        assertThat(idsInDelta(late)).isEmpty();
+    }
+
+    @Test
+    void instance_removed_and_registered_in_one_batch_is_not_reported_as_deleted() {
+        RegisteredInstance returned = instance("a", NOW_MILLIS);
+        changes.add(
+                List.of(removal("a"), new RegistryEvent(2, NOW_MILLIS, RegistryEvent.Kind.REGISTERED, returned, null)));
+
+        assertThat(changes.delta(RegistrySnapshots.of(returned))).containsExactly(InstanceDelta.of(returned));
+    }
+
+    @Test
+    void delta_is_incomplete_for_exactly_three_minutes_after_removal_is_evicted() {
+        for (int i = 0; i < 300; i++) {
+            changes.add(List.of(removal("i" + i)));
+        }
+
+        nanos += RETENTION.toNanos() - 1;
+        assertThat(changes.isComplete()).isFalse();
+        nanos++;
+        assertThat(changes.isComplete()).isTrue();
+    }
+
+    private List<String> idsInDelta(RegisteredInstance... registered) {
+        return changes.delta(RegistrySnapshots.of(registered)).stream()
+                .map(delta -> delta.registered().instance().id())
+                .toList();
+    }
+
+    private static RegistryEvent removal(String id) {
+        RegisteredInstance removed = instance(id, NOW_MILLIS);
+        return new RegistryEvent(1, NOW_MILLIS, RegistryEvent.Kind.LEFT, removed, removed);
+    }
+
+    private static RegisteredInstance instance(String id, long changedAtMillis) {
+        return new RegisteredInstance(
+                new InstanceBuilder()
+                        .service("orders")
+                        .id(id)
+                        .host("h")
+                        .change(new ChangeInfo(changedAtMillis, "", ""))
+                        .build(),
+                0,
+                1);
+    }
+}

@@ -1,0 +1,93 @@
+package io.fairlead.server.adapter.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestMember;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Reads the history of the registry and of the config center at the compacted revision and next to it. */
+class CompactionBoundaryTest {
+    private final TestMember member;
+    private final HttpTester http;
+
+    CompactionBoundaryTest() throws IOException {
+        member = new TestMember();
+        http = new HttpTester(member.port());
+    }
+
+    @AfterEach
+    void stopMember() throws IOException {
+        member.close();
+    }
+
+    @Test
+    void registry_history_starts_exactly_at_compacted_revision() throws InterruptedException {
+        register("a");
+        long compacted = register("b");
+        register("c");
+        compact(compacted);
+
+        String service = "/registry/v1/services/orders?revision=";
+        assertThat(http.send("GET", service + compacted).json().findValuesAsText("id"))
+                .containsExactlyInAnyOrder("a", "b");
+        assertThat(http.send("GET", service + (compacted - 1)).status()).isEqualTo(410);
+
+        String events = "/registry/v1/events?from=";
+        JsonNode retained = http.send("GET", events + compacted).json();
+        assertThat(retained.findValuesAsText("id")).containsExactlyInAnyOrder("b", "c");
+        assertThat(retained.has("compactedRevision")).isFalse();
+        assertThat(http.send("GET", events + (compacted - 1)).status()).isEqualTo(410);
+
+        try (HttpTester.Events stream =
+                http.events("/registry/v1/events", "Last-Event-ID", Long.toString(compacted - 1))) {
+            assertThat(nextValues(stream, "id", 2)).containsExactly("b", "c");
+        }
+    }
+
+    @Test
+    void config_stream_replays_every_version_from_compacted_revision() throws InterruptedException {
+        publish("first");
+        long compacted = publish("second");
+        publish("third");
+        publish("fourth");
+        compact(compacted);
+
+        try (HttpTester.Events stream = http.events("/config/v1/events?namespace=public&after=" + (compacted - 1))) {
+            assertThat(nextValues(stream, "version", 3)).containsExactly("2", "3", "4");
+        }
+    }
+
+    /** Returns a field's values from the next {@code count} events that have the field. */
+    private static List<String> nextValues(HttpTester.Events stream, String field, int count)
+            throws InterruptedException {
+        List<String> values = new ArrayList<>();
+        while (values.size() < count) {
+            stream.next().json().findValuesAsText(field).stream().findFirst().ifPresent(values::add);
+        }
+        return values;
+    }
+
+    private long register(String id) {
+        AdapterSupport.register(http, "orders", id, "'host':'h'");
+        return member.replica().revision();
+    }
+
+    private long publish(String content) {
+        assertThat(http.send("PUT", "/config/v1/documents/a.txt", content).status())
+                .isBetween(200, 201);
+        return member.replica().revision();
+    }
+
+    private void compact(long revision) {
+        assertThat(http.send("POST", "/v3/kv/compaction", "{\"physical\":true,\"revision\":" + revision + "}")
+                        .status())
+                .isEqualTo(200);
+    }
+}
