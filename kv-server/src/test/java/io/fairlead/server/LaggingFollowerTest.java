@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RangeStreamResponse;
-import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.LaggingCluster.Member;
 import io.fairlead.server.embedded.KvMap;
 import io.fairlead.server.embedded.LocalKv;
@@ -205,7 +205,7 @@ class LaggingFollowerTest {
     @MethodSource("requestsAfterChange")
     void request_to_lagging_follower_sees_acknowledged_change(
             String label, String change, String request, String expected) throws Throwable {
-        Answer response = sendWhileLagging(change, request);
+        HttpResult response = sendWhileLagging(change, request);
 
         assertThat(response.status()).as(response.body()).isBetween(200, 204);
         assertThat(response.status() + " " + response.body()).as(label).contains(fillPlaceholders(expected));
@@ -322,7 +322,7 @@ class LaggingFollowerTest {
     void lease_lookup_lists_newly_attached_key() throws Throwable {
         sendOk(leader, "POST /v3/lease/grant {'TTL':3600,'ID':" + id + "}");
 
-        Answer response = sendWhileLagging(
+        HttpResult response = sendWhileLagging(
                 "POST /v3/kv/put {'key':'$key','lease':" + id + "}",
                 "POST /v3/lease/timetolive {'keys':true,'ID':" + id + "}");
 
@@ -333,7 +333,7 @@ class LaggingFollowerTest {
     void serializable_range_waits_for_revision_that_follower_has_not_applied() throws Throwable {
         CompletableFuture<String> revision = new CompletableFuture<>();
 
-        Answer response = CLUSTER.callWhileLagging(
+        HttpResult response = CLUSTER.callWhileLagging(
                 () -> revision.complete(
                         sendOk(leader, ETCD_PUT).json().at("/header/revision").asText()),
                 () -> sendOk(
@@ -348,13 +348,14 @@ class LaggingFollowerTest {
     void grpc_range_and_range_stream_see_acknowledged_put() throws Throwable {
         RangeRequest request =
                 RangeRequest.newBuilder().setKey(TestMember.utf8(name)).build();
-        try (Calls calls = new Calls(follower.port())) {
+        try (GrpcTestClient client = new GrpcTestClient(follower.port())) {
             RangeResponse unary = CLUSTER.callWhileLagging(
                     () -> sendOk(leader, ETCD_PUT),
-                    () -> calls.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance()));
+                    () -> client.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance()));
             RangeStreamResponse streamed = CLUSTER.callWhileLagging(
                     () -> sendOk(leader, ETCD_PUT),
-                    () -> calls.stream("etcdserverpb.KV/RangeStream", request, RangeStreamResponse.getDefaultInstance())
+                    () -> client.stream(
+                                    "etcdserverpb.KV/RangeStream", request, RangeStreamResponse.getDefaultInstance())
                             .next());
 
             assertThat(unary.getKvsList()).hasSize(1);
@@ -366,7 +367,7 @@ class LaggingFollowerTest {
     void election_leader_lookup_sees_acknowledged_campaign() throws Throwable {
         sendOk(leader, "POST /v3/lease/grant {'TTL':3600,'ID':" + id + "}");
 
-        Answer response = sendWhileLagging(
+        HttpResult response = sendWhileLagging(
                 "POST /v3/election/campaign {'name':'$key','value':'$key','lease':" + id + "}",
                 "POST /v3/election/leader {'name':'$key'}");
 
@@ -386,7 +387,7 @@ class LaggingFollowerTest {
     private JsonNode readFirstSubscriptionEvent() throws InterruptedException {
         String body = fillPlaceholders("{'documents':[{'name':'$name.yml'}]}");
         while (true) {
-            try (HttpTester.Events events = follower.http().postForEvents("/registry/v1/subscribe", body)) {
+            try (HttpTester.EventStream events = follower.http().postForEvents("/registry/v1/subscribe", body)) {
                 JsonNode event = events.next().json();
                 // A member ends its subscriptions with 503 after a pause of a few seconds.
                 if (event.path("status").asInt() != 503) {
@@ -430,7 +431,7 @@ class LaggingFollowerTest {
         for (String request : List.of("PUT /v1/session/renew/", "PUT /v1/kv/$name?acquire=")) {
             CompletableFuture<String> session = new CompletableFuture<>();
 
-            Answer response = CLUSTER.callWhileLagging(
+            HttpResult response = CLUSTER.callWhileLagging(
                     () -> session.complete(sendOk(leader, "PUT /v1/session/create {'TTL':'1h'}")
                             .json()
                             .path("ID")
@@ -495,10 +496,10 @@ class LaggingFollowerTest {
 
     @RepeatedTest(RUNS)
     void login_and_tokens_use_accounts_that_follower_has_not_applied() throws Throwable {
-        AdapterSupport.enableUsers(leader.http());
+        AdapterSupport.enableAuthentication(leader.http());
         try {
             sendAsRoot("POST /v3/auth/user/add {'name':'$name','password':'old'}");
-            Answer login = CLUSTER.callWhileLagging(
+            HttpResult login = CLUSTER.callWhileLagging(
                     () -> sendAsRoot("POST /v3/auth/user/changepw {'name':'$name','password':'new'}"),
                     () -> send(follower, "POST /v3/auth/authenticate {'name':'$name','password':'old'}"));
             assertThat(login.body()).contains("authentication failed");
@@ -526,7 +527,7 @@ class LaggingFollowerTest {
         return sendOk(leader, READ_SERVICE).json().at("/instances/0/available").asBoolean();
     }
 
-    private Answer sendWhileLagging(String change, String request) throws Throwable {
+    private HttpResult sendWhileLagging(String change, String request) throws Throwable {
         // The follower's registry cache must have the state before the change, or its fast paths are not taken.
         send(follower, READ_SERVICE);
         return CLUSTER.callWhileLagging(() -> sendOk(leader, change), () -> send(follower, request));
@@ -536,13 +537,13 @@ class LaggingFollowerTest {
         sendOk(leader, request, "Authorization", AdapterSupport.token(leader.http(), "root"));
     }
 
-    private Answer sendOk(Member member, String request, String... headers) {
-        Answer response = send(member, request, headers);
+    private HttpResult sendOk(Member member, String request, String... headers) {
+        HttpResult response = send(member, request, headers);
         assertThat(response.status()).as("%s: %s", request, response.body()).isBetween(200, 204);
         return response;
     }
 
-    private Answer send(Member member, String request, String... headers) {
+    private HttpResult send(Member member, String request, String... headers) {
         String[] parts = fillPlaceholders(request).split(" ", 3);
         return member.http().send(parts[0], parts[1], parts.length == 3 ? parts[2] : "", headers);
     }

@@ -45,8 +45,8 @@ class CompactionBoundaryTest {
         assertThat(retained.has("compactedRevision")).isFalse();
         assertThat(http.send("GET", events + (compacted - 1)).status()).isEqualTo(410);
 
-        try (HttpTester.Events stream =
-                http.events("/registry/v1/events", "Last-Event-ID", Long.toString(compacted - 1))) {
+        try (HttpTester.EventStream stream =
+                http.openEventStream("/registry/v1/events", "Last-Event-ID", Long.toString(compacted - 1))) {
             assertThat(nextValues(stream, "id", 2)).containsExactly("b", "c");
         }
     }
@@ -59,13 +59,14 @@ class CompactionBoundaryTest {
         publish("fourth");
         compact(compacted);
 
-        try (HttpTester.Events stream = http.events("/config/v1/events?namespace=public&after=" + (compacted - 1))) {
+        try (HttpTester.EventStream stream =
+                http.openEventStream("/config/v1/events?namespace=public&after=" + (compacted - 1))) {
             assertThat(nextValues(stream, "version", 3)).containsExactly("2", "3", "4");
         }
     }
 
     /** Returns a field's values from the next {@code count} events that have the field. */
-    private static List<String> nextValues(HttpTester.Events stream, String field, int count)
+    private static List<String> nextValues(HttpTester.EventStream stream, String field, int count)
             throws InterruptedException {
         List<String> values = new ArrayList<>();
         while (values.size() < count) {
