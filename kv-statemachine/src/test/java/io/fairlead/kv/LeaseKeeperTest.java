@@ -108,8 +108,8 @@ class LeaseKeeperTest {
         cluster.suspendedLeases.add(7L);
         grant(7, 10);
         for (int i = 0; i < 20; i++) {
-            cluster.advanceTime(
-                    Duration.ofMillis(10_130)); // Each renewal falls at a different offset between timer ticks.
+            // Each renewal falls at a different offset between timer ticks.
+            cluster.advanceTime(Duration.ofMillis(10_130));
             assertThat(renew(2, 7)).isEqualTo(10);
         }
 

@@ -128,8 +128,8 @@ final class AbstractMember {
         LeaderMessages last = lastFromLeader;
         boolean allowedByLastLeader =
                 last != null && lastTerm >= currentTerm && lastTerm <= newTerm && index <= last.commitIndex;
-        return allowedByLastLeader
-                || index <= maxAllowedCommit(newTerm); // The slow scan of all leaders is rarely needed.
+        // The slow scan of all leaders is rarely needed.
+        return allowedByLastLeader || index <= maxAllowedCommit(newTerm);
     }
 
     /**

@@ -28,8 +28,8 @@ final class MonotonicState extends Invariant implements Invariant.StartObserver,
         RaftServer server = member.server();
         PreviousState before = previousStates.getOrCreate(member.id());
         if (server != null && server.repairState() != Standing.WHOLE) {
-            before.durable =
-                    member.durableState().hardState(); // A member in repair mode may have lost its term and vote.
+            // A member in repair mode may have lost its term and vote.
+            before.durable = member.durableState().hardState();
         }
         checkHardState(member, before);
         before.term = server == null ? 0 : server.term();

@@ -149,8 +149,8 @@ public final class Cluster implements AutoCloseable {
     public void awaitServing() throws InterruptedException {
         for (Member member : members) {
             Condition serves = () -> {
-                restartAfterExpectedExits(); // Restart the other members too, because this one may need them for a
-                                             // quorum.
+                // Restart the other members too, because this one may need them for a quorum.
+                restartAfterExpectedExits();
                 return member.isServing() || !member.isRunning();
             };
             if (!serves.awaitTrue(TIMEOUT)) {

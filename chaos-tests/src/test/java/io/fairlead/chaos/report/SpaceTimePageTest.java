@@ -71,8 +71,9 @@ class SpaceTimePageTest {
         scheduleAtMicros(30, () -> trace.recordArrival(2, 20_000, "gets", new TimeoutNow(1, 2, 7)));
         Element arrow = findElements(renderPage(), "line", "gets").get(0);
         assertThat(numericAttribute(arrow, "x1")).isLessThan(numericAttribute(arrow, "x2"));
+        // Sent half-way between two rows.
         assertThat(numericAttribute(arrow, "y2") - numericAttribute(arrow, "y1"))
-                .isEqualTo(8); // Sent half-way between two rows.
+                .isEqualTo(8);
         assertThat(arrow.getTextContent()).contains("TimeoutNow").contains("term=7");
     }
 

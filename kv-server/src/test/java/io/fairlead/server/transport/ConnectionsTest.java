@@ -219,8 +219,8 @@ class ConnectionsTest {
 
         await().until(() -> pings.get() > 10);
         assertThat(closed).hasValue(0);
-        awaitResult(
-                client.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
+        // Keep the client referenced until here, because Vert.x closes unreferenced clients.
+        awaitResult(client.close());
         awaitResult(vertx.close());
     }
 

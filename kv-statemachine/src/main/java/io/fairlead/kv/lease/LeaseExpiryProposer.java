@@ -99,8 +99,8 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
         times.visitDueLeases(nowMillis, this);
         CompletionStage<KvResult> last = null;
         if (checkpoints.getCheckpointsCount() > 0) {
-            last = propose(
-                    KvCommand.Kind.LEASE_CHECKPOINT, checkpoints.build()); // A later checkpoint replaces a failed one.
+            // A later checkpoint replaces a failed one.
+            last = propose(KvCommand.Kind.LEASE_CHECKPOINT, checkpoints.build());
         }
         ExpireLeasesRequest expiries = expired.build();
         if (expiries.getIDsCount() > 0) {

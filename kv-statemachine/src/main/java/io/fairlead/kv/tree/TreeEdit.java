@@ -140,8 +140,8 @@ public final class TreeEdit {
         String path = op.getSequential() ? op.getPath() + formatSequenceNumber(siblings.getCreated()) : op.getPath();
         Reason.NODE_EXISTS.throwUnless(findNode(path) == null);
         Reason.NO_CHILDREN_FOR_EPHEMERALS.throwUnless(parent.getOwner() == 0);
-        Reason.UNIMPLEMENTED.throwUnless(
-                !TreePaths.isQuotaNode(path) || usesLegacyAclRules()); // ZooKeeper quotas are not enforced.
+        // ZooKeeper quotas are not enforced.
+        Reason.UNIMPLEMENTED.throwUnless(!TreePaths.isQuotaNode(path) || usesLegacyAclRules());
         Znode node = op.getNode().toBuilder()
                 .clearAcl()
                 .addAllAcl(acl)

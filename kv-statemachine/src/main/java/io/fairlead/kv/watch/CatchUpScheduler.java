@@ -91,8 +91,8 @@ final class CatchUpScheduler {
                 && before.baseRevision() >= view.state().compactedRevision()) {
             retained.remove(before);
             before.release();
-            retained.add(WatchBatch.onDisk(
-                    before.baseRevision(), batch.lastRevision(), view)); // The new view covers both batches.
+            // The new view covers both batches.
+            retained.add(WatchBatch.onDisk(before.baseRevision(), batch.lastRevision(), view));
         } else if (view != null && retained.size() < MAX_RETAINED) {
             retained.add(batch);
         } else {

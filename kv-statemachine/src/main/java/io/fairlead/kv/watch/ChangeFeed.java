@@ -54,8 +54,8 @@ final class ChangeFeed {
         RangeIndex watched = index;
         boolean isWatched =
                 !watched.isEmpty() && batch.lastRevision() > batch.baseRevision() && enqueueIfWatched(batch, watched);
-        queuedRevision.set(
-                batch.lastRevision()); // Set before the wake flag is read; the worker uses the opposite order.
+        // Set before the wake flag is read; the worker uses the opposite order.
+        queuedRevision.set(batch.lastRevision());
         if (wakesOnEveryCommit || (isWatched && !canDelayDelivery(batch, watched))) {
             wakeWorker();
         }

@@ -390,8 +390,8 @@ class LaggingWatcherTest {
     @Test
     void watcher_that_resumes_within_a_revision_receives_all_of_the_next_one() {
         store.close();
-        store = new WatchedStore(
-                directory.resolve("kv"), workers, WatchLimits.DEFAULT); // One read covers both revisions.
+        // One read covers both revisions.
+        store = new WatchedStore(directory.resolve("kv"), workers, WatchLimits.DEFAULT);
         stream = store.open(watch);
         createWatcher(new WatchSpec(KeyRange.between(new byte[] {'a'}, null), 0, false, true, true, 1, false));
         watch.setCapacity(2);

@@ -180,8 +180,8 @@ public final class Session<R> {
                 }
                 next = waiting.remove();
             }
-            next.startWithSequence(
-                    sequence); // Start the command outside the lock, because its callbacks may run immediately.
+            // Start the command outside the lock, because its callbacks may run immediately.
+            next.startWithSequence(sequence);
         }
     }
 

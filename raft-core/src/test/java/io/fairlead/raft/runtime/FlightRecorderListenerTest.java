@@ -37,8 +37,8 @@ class FlightRecorderListenerTest {
                 cluster.start(id);
             }
             long first = cluster.leader();
-            awaitResult(cluster.group(first)
-                    .propose(addCommand(1))); // Apply a command on this member, so that it has state to snapshot.
+            // Apply a command on this member, so that it has state to snapshot.
+            awaitResult(cluster.group(first).propose(addCommand(1)));
             long firstTerm = cluster.group(first).status().term();
             long index = awaitResult(cluster.group(first).takeSnapshot());
             long successor = cluster.follower();

@@ -307,7 +307,7 @@ class StreamingJsonCallTest {
         awaitResult(socket.close());
         assertThat(stream.nextEvent()).isEqualTo("end");
         assertThat(stream.nextEvent()).isEqualTo("closed");
-        awaitResult(
-                browser.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
+        // Keep the client referenced until here, because Vert.x closes unreferenced clients.
+        awaitResult(browser.close());
     }
 }
