@@ -42,7 +42,7 @@ public final class AuthFixture {
         return root.clone();
     }
 
-    /** Adds a user and its role. Each grant is written as for {@link #grant}. */
+    /** Adds a user and a role of the same name with the given grants. See {@link #grant} for their format. */
     public AuthFixture addUser(String name, String... grants) {
         sendAsRoot("POST", "/v3/auth/user/add", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(name, name));
         addRole(name, grants);
@@ -50,7 +50,7 @@ public final class AuthFixture {
         return this;
     }
 
-    /** Adds a role. Each grant is written as for {@link #grant}. */
+    /** Adds a role with the given grants. See {@link #grant} for their format. */
     public AuthFixture addRole(String name, String... grants) {
         sendAsRoot("POST", "/v3/auth/role/add", "{\"name\":\"%s\"}".formatted(name));
         for (String grant : grants) {

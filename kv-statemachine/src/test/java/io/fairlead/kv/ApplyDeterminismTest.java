@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members that apply the same log must agree, regardless of their batch boundaries, buffers, crashes and lag. Each test
- * replays a random log, and compares the outcome with a reference member that committed after every command.
+ * Members that apply the same log must agree, regardless of their batch boundaries, buffers, crashes and lag. The tests
+ * replay a random log, and compare the outcome with a reference member that applied each command in its own batch.
  */
 class ApplyDeterminismTest {
     private static final int SEGMENTS = 120;

@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A command must see the uncommitted changes of its predecessor in the same batch. Each pair of commands gets its own
- * keys, leases, user and limits, so that usage which is counted on first use is counted in the middle of a batch.
+ * A command must see the changes of the previous command in its batch, which are not yet written to RocksDB. Each pair
+ * of commands gets its own keys, leases, user and limits, so that quota usage is first computed in the middle of a
+ * batch.
  */
 class CommandPairBatchTest {
     private long index;

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Lease requests reflect every committed entry, even if the store of the leader (1) or a follower (2) lacks the last
- * one.
+ * Tests that lease requests reflect every committed entry, even if the leader (member 1) or a follower (member 2) has
+ * not applied the last one.
  */
 class LaggingStoreLeaseTest {
     private static final long LEASE = 7;

@@ -42,7 +42,7 @@ class LeaseLeadershipTest {
         cluster.close();
     }
 
-    /** Commits requests before the first election. */
+    /** Appends requests to the log and applies them on all members. Call this before the first election. */
     private void commit(KvCommand.Kind kind, List<? extends MessageLite> requests) {
         List<Command> commands = new ArrayList<>();
         for (MessageLite request : requests) {

@@ -142,7 +142,10 @@ class SpaceTest {
         return cluster.member(3).machine.store().alarms();
     }
 
-    /** Advances virtual time until the alarm is cleared. The deadline is in real time, as RocksDB's work is. */
+    /**
+     * Advances virtual time until the alarm is cleared. The timeout uses the real clock, because RocksDB frees space on
+     * its own threads.
+     */
     private void awaitAlarmCleared() {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (!alarms().isEmpty() && System.nanoTime() - deadline < 0) {

@@ -18,11 +18,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a crash during a lease revocation that needs several commits. */
+/** Tests a crash during a lease revocation that is written in several RocksDB batches. */
 class LeaseExecutorTest {
     private static final int KEYS = 25_000;
 
-    /** The number of keys that are ZooKeeper nodes. Deleting them takes one commit per 1,000 nodes. */
+    /** The number of keys that are ZooKeeper nodes. Deleting them takes one RocksDB batch per 1,000 nodes. */
     private static final int NODES = 5_000;
 
     @TempDir
@@ -52,7 +52,7 @@ class LeaseExecutorTest {
         private static final long serialVersionUID = 1L;
     }
 
-    /** A store that flushes every commit to disk, and simulates a crash after a given number of commits. */
+    /** A store that flushes every RocksDB batch to disk, and simulates a crash after a given number of batches. */
     private final class Store implements AutoCloseable {
         final KvDatabase db;
         final Views views = new Views();

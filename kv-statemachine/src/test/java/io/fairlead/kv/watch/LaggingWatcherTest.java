@@ -303,7 +303,10 @@ class LaggingWatcherTest {
         assertThat(drainEvents(watch)).isEqualTo(written);
     }
 
-    /** Above 8 ranges and above 100 watchers, the changes are matched through the index. */
+    /**
+     * With more than 8 ranges or more than 100 watchers, a disk read matches changes to watchers through the range
+     * index.
+     */
     @ParameterizedTest(name = "{0} watchers")
     @ValueSource(ints = {3, 110})
     void watchers_that_share_a_read_receive_only_their_own_events(int count) {

@@ -28,7 +28,7 @@ class WatchProgressTest {
 
     private final SeededWorkers workers = new SeededWorkers(7);
     private final List<String> received = new ArrayList<>();
-    /** Commits that the applier makes while an event is being delivered. */
+    /** The writes to apply while an event is being delivered, one write per event. */
     private final Queue<Runnable> duringEvents = new ArrayDeque<>();
 
     private boolean isReady = true;

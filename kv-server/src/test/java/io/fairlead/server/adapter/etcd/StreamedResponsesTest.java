@@ -149,7 +149,10 @@ class StreamedResponsesTest {
         assertThat(member.get("/metrics").body()).contains("fairlead_refused_requests_total{reason=\"too_large\"} 1.0");
     }
 
-    /** A slow machine exceeds the server's deadlines for these 200 MB. RequestAdmissionTest uses virtual time. */
+    /**
+     * This test is tagged as extended, because a slow machine cannot upload its 200 MB within the server's deadlines.
+     * RequestAdmissionTest covers the queueing of large requests in virtual time.
+     */
     @Test
     @Tag("extended")
     void many_concurrent_large_requests_all_succeed() {
