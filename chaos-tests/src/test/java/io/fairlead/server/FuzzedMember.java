@@ -51,10 +51,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member in this process, for decoders that cannot be separated from their handlers. It starts with the first input.
- * Handlers catch what they throw, so an exception in the member's log fails the input.
+ * An in-process server for fuzzing decoders that cannot be separated from their request handlers. It starts with the
+ * first input. Handlers catch their own exceptions, so an unexpected exception in the server's log fails the test.
  *
- * <p>Inputs must not reach a handler that contacts an address which the client names: health checks and UDP pushes.
+ * <p>Inputs must not trigger health checks or UDP pushes, because those contact an address that the client chooses.
  */
 public final class FuzzedMember {
     /** The time within which the member must respond. */

@@ -45,7 +45,10 @@ public final class SimCluster<R> {
     /** The ID of the cluster that the initial members bootstrap. */
     public static final long CLUSTER = 1;
 
-    /** With this drift, the slowest clock runs at 85% of the fastest. Leader leases tolerate no more (ADR 0009). */
+    /**
+     * The maximum clock drift in runs with leader leases. The slowest clock then runs at 85% of the fastest, which is
+     * the limit that leases tolerate (ADR 0009).
+     */
     private static final double MAX_DRIFT_WITH_LEASES = 0.08;
 
     private static final int TRACED_EVENTS = 4096;

@@ -260,8 +260,9 @@ final class AbstractRaft extends Invariant
     }
 
     /**
-     * In one step, a leader can commit the joint configuration, leave it, and lose the entry that leaves it to the next
-     * leader's. The step then ends in the joint configuration, although the new voters alone counted in between.
+     * Returns whether the leader may have committed the joint configuration, appended the final one, and had that entry
+     * overwritten by a new leader, all in one step. The step then ends in the joint configuration, although a majority
+     * of the new voters was briefly enough to commit.
      */
     private static boolean leftJointConfigurationBeforeStepDown(
             MemberView view, AbstractMember before, RaftServer server, long term) {

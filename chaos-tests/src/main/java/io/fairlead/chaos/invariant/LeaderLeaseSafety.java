@@ -54,7 +54,8 @@ public final class LeaderLeaseSafety extends Invariant implements Invariant.Step
     @Override
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        // Counting back from a fixed time gives the end of the lease without the leader's clock. 0 means no lease.
+        // The end of the lease is derived from the time remaining at a fixed instant, so the leader's clock is not
+        // needed. A result of 0 means that there is no lease.
         long remaining = server == null ? 0 : server.leaseRemainingNanos(FAR_FUTURE);
         if (server == null || remaining == 0) {
             return;

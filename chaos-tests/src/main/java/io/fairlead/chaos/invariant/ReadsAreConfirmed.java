@@ -20,7 +20,7 @@ public final class ReadsAreConfirmed extends Invariant implements Invariant.Mess
     /** The time at which each member sent each ReadIndex request, by request ID. Time is a count of sent messages. */
     private final MemberMap<Map<Long, Long>> requests = new MemberMap<>(HashMap::new);
 
-    /** When each leader last got a response from each follower. */
+    /** The time at which each follower last sent a response to each leader, as a count of sent messages. */
     private final MemberMap<MemberMap<long[]>> responses = new MemberMap<>(() -> new MemberMap<>(() -> new long[1]));
 
     private long time;

@@ -12,7 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores of one run, each compared with the model. A crash loses what was only in memory; a new disk loses everything.
+ * Creates the key-value stores of one run, each of which is compared with the model. A crash loses unflushed writes,
+ * and a replaced disk loses all data.
  *
  * <p><b>Threads:</b> one.
  */

@@ -108,8 +108,9 @@ final class StoreOracle {
     }
 
     /**
-     * A clock that no member's clock outruns. It includes the jumps of monotonic clocks: a member cannot tell a short jump from time
-     * that has passed, so a jump shortens a lease by its length.
+     * Returns the time on a clock that runs at least as fast as every member's clock. It includes the jumps of
+     * monotonic clocks, because a member cannot tell a short jump from elapsed time, so a jump shortens a lease by its
+     * length.
      */
     long fastestClockTime() {
         SimCluster<?> watched = Objects.requireNonNull(cluster);

@@ -47,7 +47,10 @@ final class StreamWatcher {
         random = Randomness.of(cluster.seed(), "stream watcher", number);
     }
 
-    /** Schedules the watcher's next move to another member. Moves repeat until the run ends. */
+    /**
+     * Schedules the watcher's next action: stalling, resuming, or reconnecting to a random member. Actions repeat until
+     * the run ends.
+     */
     void start() {
         cluster.scheduler().scheduleAfter(random.exponential(MEAN_MOVE_INTERVAL), LABEL, this::stallOrReconnect);
     }

@@ -6,7 +6,7 @@ enum Api {
     EUREKA,
     /** The Consul API with a TTL check. An instance that misses the TTL becomes critical, and stays registered. */
     CONSUL,
-    /** An instance that misses its heartbeats first becomes unhealthy, and is removed later. */
+    /** The Nacos API. An instance that misses its heartbeats first becomes unhealthy, and is removed later. */
     NACOS;
 
     static final String SERVICES = "/registry/v1/services/";

@@ -112,7 +112,8 @@ final class HeartbeatClient {
             if (response.isOk() && wasAtomic) {
                 leaving.settings.onDeregistered();
             } else {
-                // The request, or its later steps at feature level 1, could still remove a new registration.
+                // Continue under a new instance ID, because a delayed deregistration could still remove a new
+                // registration of the old ID. At feature level 1, that holds even after a successful response.
                 current = newIncarnation(leaving.number + 1);
             }
             start();

@@ -3,8 +3,8 @@ package io.fairlead.chaos.registry;
 /**
  * An HTTP request.
  *
- * @param target the path and the query, neither of which is percent-encoded
- * @param body JSON, written with single quotes for double ones
+ * @param target the path and the query; the query is not percent-encoded
+ * @param body JSON, written with single quotes instead of double quotes
  */
 record Request(String method, String target, String body) {
     Request(String method, String target) {

@@ -52,7 +52,7 @@ final class Servers implements AutoCloseable {
         return store;
     }
 
-    /** The servers that accept requests, by member id. */
+    /** Returns the servers that accept requests, sorted by member ID. */
     List<SimulatedServer> runningServers() {
         return servers.values().stream().filter(SimulatedServer::isRunning).toList();
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dcompaction.seeds=N} runs more seeds. */
+/** Runs the simulation of crashes during log compaction. {@code -Dcompaction.seeds=N} sets the number of seeds. */
 class CompactionSimulationTest {
     @Test
     void all_invariants_hold_when_members_crash_during_compaction_and_snapshot_installation() {

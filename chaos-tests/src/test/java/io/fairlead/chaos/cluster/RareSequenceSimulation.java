@@ -148,7 +148,10 @@ public final class RareSequenceSimulation {
         script.advanceTime(500 * MILLIS);
     }
 
-    /** The log writer sends acknowledgments before it reports the sync, so the next leader's entries arrive in between. */
+    /**
+     * Makes a follower receive a new leader's conflicting entries after its log writer has acknowledged the old
+     * entries, but before its consensus loop learns of the sync.
+     */
     private void replaceEntriesDuringSync() {
         long term = serverOf(leader).term();
         long syncTime = cluster.scheduler().now() + 1000 * MILLIS;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dsequence.seeds=N} runs more seeds. */
+/** Runs the simulations of rare event sequences. {@code -Dsequence.seeds=N} sets the number of seeds. */
 class RareSequenceSimulationTest {
     @Test
     void all_invariants_hold_in_each_scripted_rare_sequence() {

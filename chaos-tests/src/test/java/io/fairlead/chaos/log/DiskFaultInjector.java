@@ -75,7 +75,7 @@ final class DiskFaultInjector {
         LogDriver.Kind[] kinds = LogDriver.Kind.values();
         List<LogDriver.Step> steps = new ArrayList<>();
         for (int i = 0; i < length; i++) {
-            // About half of the steps append and a third sync, so that a crash has data to lose.
+            // About half of the steps append and about a quarter sync, so that a crash has data to lose.
             LogDriver.Kind kind = random.chance(0.4)
                     ? random.chance(0.7) ? LogDriver.Kind.APPEND : LogDriver.Kind.APPEND_MUCH
                     : random.chance(0.4) ? LogDriver.Kind.SYNC : kinds[(int) random.below(kinds.length)];

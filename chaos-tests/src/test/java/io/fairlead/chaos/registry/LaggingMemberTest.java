@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A member that handles a request before it has applied the entry that raises the feature level. */
+/** Tests a member that handles a request before it has applied the entry that raises the feature level. */
 class LaggingMemberTest {
     @Test
     void weight_that_is_set_after_the_upgrade_survives_a_re_registration() throws IOException {

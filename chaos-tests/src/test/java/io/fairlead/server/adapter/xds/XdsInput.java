@@ -43,7 +43,10 @@ public final class XdsInput {
                                 .toList()));
     }
 
-    /** A valid request follows each input, because a request for an unknown type gets no response. */
+    /**
+     * Creates the fuzz target for an xDS stream. A valid request is sent after each input, because a request for an
+     * unknown type gets no response.
+     */
     private static Decoder decoder(String name, String method, List<byte[]> samples) {
         return FuzzedMember.decoder(
                 name,
