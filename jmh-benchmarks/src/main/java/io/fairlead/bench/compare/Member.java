@@ -67,7 +67,7 @@ final class Member {
         }
     }
 
-    /** The file to which a member of Fairlead logs its garbage collections. */
+    /** Returns the garbage collection log file of a Fairlead member. */
     Path gcLog() {
         return directory.resolve("gc.log");
     }

@@ -19,15 +19,15 @@ import org.HdrHistogram.Histogram;
  * @param throttled whether the disk was throttled before or after the measurement
  */
 public record Outcome(String product, String caseName, int round, Map<String, Double> values, boolean throttled) {
-    /** Successful operations in a second. */
+    /** The name of the metric for successful operations per second. */
     public static final String OPS = "ops_per_second";
-    /** CPU time of all members per operation, in microseconds. */
+    /** The name of the metric for the CPU time of all members per operation, in microseconds. */
     public static final String CPU = "server_cpu_us_per_op";
-    /** Median latency in microseconds. */
+    /** The name of the metric for the median latency in microseconds. */
     public static final String P50 = "p50_us";
-    /** 99th percentile of latency in microseconds. */
+    /** The name of the metric for the 99th percentile latency in microseconds. */
     public static final String P99 = "p99_us";
-    /** Memory of the largest member in mebibytes. */
+    /** The name of the metric for the highest resident memory of any member, in MiB. */
     public static final String RSS = "resident_mib";
 
     private static final String MAX = "max_us";
@@ -38,7 +38,7 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
     private static final String DELIVERY_P99 = "delivery_p99_us";
     private static final double NANOS_PER_MICRO = 1000.0;
 
-    /** Copies the values. */
+    /** Creates a result with an immutable copy of the metrics. */
     public Outcome {
         values = Map.copyOf(values);
     }

@@ -20,7 +20,7 @@ import java.util.SortedSet;
 
 /**
  * Drives a consensus core with an instant disk and state machine. Sent messages go into a queue; writes and applies are
- * reported as complete in the next step.
+ * reported as complete at the end of each step.
  */
 final class CoreMember implements Outbox {
     private static final long MILLISECOND = 1_000_000;

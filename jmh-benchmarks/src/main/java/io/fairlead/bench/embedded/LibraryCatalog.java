@@ -14,7 +14,7 @@ final class LibraryCatalog {
     private final Path home;
 
     /**
-     * Creates the list.
+     * Creates a catalog of the libraries.
      *
      * @param home the directory of the benchmark module
      */

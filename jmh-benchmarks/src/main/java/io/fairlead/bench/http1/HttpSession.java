@@ -22,7 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /** An HTTP/1.1 connection with at most one request in flight. After the connection is lost, all calls fail. */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 public final class HttpSession extends SimpleChannelInboundHandler<HttpObject> implements Session {
 
     private final Channel channel;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> confined to the channel's event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private static final int WINDOW = 1 << 30;
     private static final int OUT_BYTES = 1 << 16;

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Session} over gRPC. It keeps one connection, and fails over to the next endpoint when that breaks. */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class GrpcSession implements Session {
     private static final long RECONNECT_MILLIS = 50;
     private static final long EXPIRY_MILLIS = 500;

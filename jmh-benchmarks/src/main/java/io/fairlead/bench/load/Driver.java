@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The base class of the closed-loop and open-loop drivers, which send requests and record their results.
  *
- * <p><b>Threads:</b> any thread may call {@link #completedCount}, {@link #measuredCount} and {@link #drained}; all other methods
- * run on the driver's event loop.
+ * <p><b>Threads:</b> any thread may read the request counts and call {@link #whenDrained}; all other methods run on the
+ * driver's event loop.
  */
 abstract class Driver {
     private final AtomicLong completedCount = new AtomicLong();

@@ -32,12 +32,12 @@ public record LoadResult(
         return completed * 1e9 / measuredNanos;
     }
 
-    /** CPU time of all watched processes together, per request. */
+    /** Returns the total CPU time of the measured processes per successful request, in microseconds. */
     public double cpuMicrosPerOp() {
         return perOp(processes.stream().mapToLong(ProcessSample::cpuMicros).sum());
     }
 
-    /** {@code micros} divided by the number of requests. */
+    /** Divides a total by the number of successful requests. Returns NaN if none succeeded. */
     public double perOp(long micros) {
         return completed == 0 ? Double.NaN : (double) micros / completed;
     }

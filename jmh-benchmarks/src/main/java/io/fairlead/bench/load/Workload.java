@@ -77,12 +77,12 @@ public record Workload(
             step = parts;
         }
 
-        /** The next operation. */
+        /** Picks the next operation at random, according to the workload's weights. */
         public Operation nextOperation() {
             return mix.pickOperation(random);
         }
 
-        /** The number of the next key. */
+        /** Returns the number of the key for the next request, in sequence or at random. */
         public long nextKey() {
             if (sequential) {
                 long key = firstKey + next % keySpace;

@@ -41,7 +41,10 @@ public final class MetricsScraper {
         return (long) sum(fetchMetrics(member), Pattern.compile("etcd_server_leader_changes_seen_total .*"));
     }
 
-    /** Bytes in use in a member's heap. */
+    /**
+     * Returns the bytes in use in a JVM member's old generation, or in the whole heap for Go and Shenandoah. The value
+     * can include garbage.
+     */
     public static long heapBytes(InetSocketAddress member) throws IOException, InterruptedException {
         return heapBytes(fetchMetrics(member));
     }

@@ -27,7 +27,7 @@ public final class EventLoops implements AutoCloseable {
         return group;
     }
 
-    /** The type of the sockets. */
+    /** Returns the socket channel class that matches these event loops. */
     public Class<? extends SocketChannel> channelType() {
         return channelType;
     }

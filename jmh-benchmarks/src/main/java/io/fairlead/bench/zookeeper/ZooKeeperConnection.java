@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> confined to the channel's event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int CREATE = 1;
     private static final int GET_DATA = 4;
@@ -99,7 +99,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
             }
             case GET_DATA -> target.writeBoolean(false);
             default -> {
-                // SYNC has a path only.
+                // A ZooKeeper sync request has no fields after its path.
             }
         }
         target.setInt(start, target.writerIndex() - start - 4);

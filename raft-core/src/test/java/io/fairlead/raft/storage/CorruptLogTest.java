@@ -336,7 +336,10 @@ class CorruptLogTest {
         assertThat(detectCorruption().firstIndex()).isEqualTo(1);
     }
 
-    /** A segment that was restored from a different backup has valid checksums. */
+    /**
+     * Simulates a segment that was restored from a different backup, so that its checksums are valid but it does not
+     * continue the log.
+     */
     @Test
     void segment_with_mismatched_previous_entry_is_reported_as_corrupt() throws IOException {
         SegmentedLog other = open();
@@ -398,7 +401,10 @@ class CorruptLogTest {
         }
     }
 
-    /** A file system may make renames durable in any order. */
+    /**
+     * Checks the directory syncs between the renames, because a file system may make unsynced renames durable in any
+     * order.
+     */
     @Test
     void corruption_marker_is_durable_before_segments_are_quarantined() throws IOException {
         append(open(), 1, 20);

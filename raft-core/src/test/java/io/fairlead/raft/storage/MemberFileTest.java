@@ -170,7 +170,7 @@ class MemberFileTest {
         assertCorrupt("its checksum does not match");
     }
 
-    /** The parent directory may not exist either, so syncing it would fail. */
+    /** Deleting a missing file must not sync its parent directory, which may not exist either. */
     @Test
     void deleting_missing_file_does_nothing() throws IOException {
         file.delete();

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Listens for inbound connections, validates their handshakes, and keeps one connection per peer and lane. */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class Acceptor {
     /** Is notified on an event loop when a peer connects or disconnects. */
     interface Listener {

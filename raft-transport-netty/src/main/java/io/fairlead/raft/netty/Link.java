@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any thread may call {@link #send}; all other methods run on the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class Link {
     /** Frames are batched up to this size, so that one socket write carries many of them. */
     private static final int BATCH_BYTES = 64 << 10;

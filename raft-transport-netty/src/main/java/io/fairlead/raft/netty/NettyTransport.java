@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> thread-safe. Only {@link #start} and {@link #close} block, and they hold no lock while they do.
  * The receiver is called on the event loops.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
     private static final Peer[] NO_PEERS = {};

@@ -196,7 +196,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#advertisedAddress()}.
+         * Sets the address that this member advertises to peers that do not know it yet.
          *
          * @param advertisedAddress {@code host:port}, or empty to use the listen address; the default is empty
          * @return this builder
@@ -207,7 +207,8 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#incarnation()}.
+         * Sets the supplier of this member's incarnation, the random number chosen when its data directory was
+         * initialized.
          *
          * @param incarnation called on the event loops and must not block; the default always returns 0
          * @return this builder
@@ -218,7 +219,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#peerCheck()}.
+         * Sets the check that decides which members may connect.
          *
          * @param peerCheck the check; the default accepts every member of the cluster
          * @return this builder
@@ -229,11 +230,11 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#guests()}.
+         * Sets the handler for non-peer connections that use a text protocol such as HTTP on the peer port.
          *
          * @param guests adds handlers to the pipeline of a connection, on its event loop. The first handler receives
-         *     the bytes that have already arrived. The handlers must close the connection. By default, such
-         *     connections are closed immediately
+         *     the bytes that have already arrived. The handlers must close the connection. By default, such connections
+         *     are closed immediately
          * @return this builder
          */
         public Builder guests(Consumer<ChannelPipeline> guests) {
@@ -253,7 +254,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#ioThreads()}.
+         * Sets the number of event loop threads.
          *
          * @param ioThreads at least 1; the default is 1
          * @return this builder
@@ -264,7 +265,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#nativeIo()}.
+         * Sets whether to use epoll if it is available.
          *
          * @param nativeIo true or false; the default is true
          * @return this builder
@@ -275,7 +276,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#connectTimeout()}.
+         * Sets the timeout for establishing a TCP connection to a peer.
          *
          * @param connectTimeout from 1 ms to 24 h; the default is 1 s
          * @return this builder
@@ -286,7 +287,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#handshakeTimeout()}.
+         * Sets the timeout for the handshakes of a connection, including the TLS handshake.
          *
          * @param handshakeTimeout from 1 ms to 24 h; the default is 3 s
          * @return this builder
@@ -297,7 +298,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#deadPeerTimeout()}.
+         * Sets how long sent data may remain unacknowledged or unwritten before the connection is closed.
          *
          * @param deadPeerTimeout from 1 ms to 24 h; the default is 3 s
          * @return this builder
@@ -308,7 +309,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#minBackoff()} and {@link NettyTransportConfig#maxBackoff()}.
+         * Sets the initial and the maximum delay between connection attempts.
          *
          * @param minBackoff from 1 ms to 24 h; the default is 50 ms
          * @param maxBackoff from {@code minBackoff} to 24 h; the default is 2 s
@@ -321,7 +322,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#idleTimeout()}.
+         * Sets how long an unused snapshot connection stays open.
          *
          * @param idleTimeout from 1 ms to 24 h; the default is 60 s
          * @return this builder
@@ -332,7 +333,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#maxFrameBytes()}.
+         * Sets the maximum size of a received frame, in bytes.
          *
          * @param maxFrameBytes at least 64 KiB, and announced to peers; the default is 64 MiB
          * @return this builder
@@ -343,7 +344,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#urgentBufferBytes()}.
+         * Sets the size of the send buffer for votes, heartbeats and responses, in bytes per peer.
          *
          * @param urgentBufferBytes at least 1; the default is 4 MiB
          * @return this builder
@@ -354,7 +355,7 @@ public final class NettyTransportConfig {
         }
 
         /**
-         * Sets {@link NettyTransportConfig#bulkBufferBytes()}.
+         * Sets the size of the send buffers for log entries and for snapshots, in bytes per peer.
          *
          * @param bulkBufferBytes at least 1, for each of the two buffers; the default is 64 MiB
          * @return this builder

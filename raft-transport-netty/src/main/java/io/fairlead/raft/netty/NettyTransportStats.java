@@ -69,7 +69,7 @@ public final class NettyTransportStats {
         return connects;
     }
 
-    /** {@return the number of failed connection attempts, not counting rejected handshakes} */
+    /** {@return the number of failed outbound connection attempts, including rejected handshakes} */
     public long connectFailures() {
         return connectFailures;
     }
@@ -94,7 +94,10 @@ public final class NettyTransportStats {
         return handshakesRefusedByPeers;
     }
 
-    /** {@return the number of connections closed because of a malformed or corrupt frame} */
+    /**
+     * {@return the number of connections closed because of a malformed or corrupt frame, or a TLS error on an inbound
+     * connection}
+     */
     public long malformedFrames() {
         return malformedFrames;
     }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Establishes one outbound connection for a {@link Link}. It sends the handshake, waits for the response, and then
  * reports changes of the connection's state to the link. The peer sends nothing else on this connection.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
+@SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class OutboundConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundConnection.class);
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);

@@ -78,7 +78,10 @@ class LibraryReferenceTest {
                 .isEqualTo(expected);
     }
 
-    /** The node has no getters for its settings, so the defaults are those that the Javadoc states. */
+    /**
+     * Renders the Markdown table of the node's settings. The node has no getters for them, so the defaults come from
+     * the Javadoc.
+     */
     private static String nodeTable() throws IOException {
         StringBuilder table = new StringBuilder(header("Setting", "Description and default", "Argument"));
         for (Javadoc setter : setters(javadocs(CORE, RaftNode.class), RaftNode.Builder.class)) {

@@ -50,7 +50,7 @@ class LinkTest {
         assertThat(channel.isOpen()).as("open after a timeout without progress").isFalse();
     }
 
-    @SuppressWarnings("NullAway") // The link never dials, so its current dialler is null.
+    @SuppressWarnings("NullAway") // Passes null to match the link's current connection, since it never dials.
     private Link attachLink(SlowChannel channel) {
         Nodes.Node receiver = new Nodes.Node(1, new NettyTransport(config));
         TransportContext context =

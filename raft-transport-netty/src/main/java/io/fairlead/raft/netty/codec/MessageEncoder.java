@@ -41,7 +41,8 @@ public final class MessageEncoder {
     private final CRC32C crc = new CRC32C();
 
     /**
-     * The payload that follows {@link #fields} in the frame is either these entries or {@link #data}, if there is one.
+     * The log entries to append to the frame after its protobuf fields. If there are none, the payload, if any, is
+     * {@link #data}.
      */
     private List<Entry> entries = List.of();
 
