@@ -34,7 +34,7 @@ public sealed interface Consistency {
     record Local() implements Consistency {}
 
     /**
-     * See {@link #bounded}.
+     * A local read with bounded staleness. Create it with {@link #bounded}.
      *
      * @param maxStaleness the maximum time since the last contact with the leader
      * @param minIndex the index that must be applied first; the read waits for it

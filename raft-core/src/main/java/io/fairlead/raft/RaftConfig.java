@@ -272,7 +272,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#electionTimeout()}.
+         * Sets the minimum {@linkplain RaftConfig#electionTimeout() election timeout}.
          *
          * @param electionTimeout from 3 heartbeat intervals to 50 s; the default is 150 ms
          * @return this builder
@@ -305,7 +305,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#shutdownPatience()}.
+         * Sets the timeout for the leadership transfer that a leader attempts when it is closed.
          *
          * @param shutdownPatience zero closes a leader without a leadership transfer; the default is 2 s
          * @return this builder
@@ -316,7 +316,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#maxEntryBytes()}.
+         * Sets the maximum size of one command, in bytes.
          *
          * @param maxEntryBytes at least 1 KiB; the default is 8 MiB
          * @return this builder
@@ -327,7 +327,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#maxAppendBytes()}.
+         * Sets the {@linkplain RaftConfig#maxAppendBytes() size limit} for the entries in one AppendEntries message.
          *
          * @param maxAppendBytes at least 1; the default is 1 MiB
          * @return this builder
@@ -338,7 +338,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#maxInflightMessages()}.
+         * Sets the maximum number of AppendEntries messages in flight to one follower.
          *
          * @param maxInflightMessages at least 1; the default is 256
          * @return this builder
@@ -349,7 +349,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#maxInflightBytes()}.
+         * Sets the maximum size of the entries in flight to one follower.
          *
          * @param maxInflightBytes at least 1; the default is 16 MiB
          * @return this builder
@@ -360,7 +360,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#maxUncommittedBytes()}.
+         * Sets the {@linkplain RaftConfig#maxUncommittedBytes() size limit} for the leader's uncommitted commands.
          *
          * @param maxUncommittedBytes at least 1; the default is 256 MiB
          * @return this builder
@@ -382,7 +382,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#maxPendingBytes()}.
+         * Sets the {@linkplain RaftConfig#maxPendingBytes() size limit} for the pending proposals on one member.
          *
          * @param maxPendingBytes at least 1; the default is 64 MiB
          * @return this builder
@@ -393,7 +393,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#logCacheBytes()}.
+         * Sets the size of the {@linkplain RaftConfig#logCacheBytes() cache of recent log entries}.
          *
          * @param logCacheBytes at least 0; the default is 64 MiB
          * @return this builder
@@ -404,7 +404,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#segmentBytes()}.
+         * Sets the size of one segment file of the write-ahead log.
          *
          * @param segmentBytes at least 4 KiB; the default is 64 MiB
          * @return this builder
@@ -415,7 +415,8 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#snapshotEveryEntries()}.
+         * Sets the number of applied entries between {@linkplain RaftConfig#snapshotEveryEntries() automatic
+         * snapshots}.
          *
          * @param snapshotEveryEntries at least 1; the default is 100,000
          * @return this builder
@@ -426,7 +427,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#snapshotBytesPerSecond()}.
+         * Sets the {@linkplain RaftConfig#snapshotBytesPerSecond() rate limit} for snapshot transfers.
          *
          * @param snapshotBytesPerSecond at least 64 KiB; the default is 128 MiB
          * @return this builder
@@ -437,7 +438,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#retainedEntries()}.
+         * Sets the {@linkplain RaftConfig#retainedEntries() number of recent entries} that log compaction keeps.
          *
          * @param retainedEntries at least 0; the default is 10,000
          * @return this builder
@@ -448,7 +449,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#retainedBytes()}.
+         * Sets the {@linkplain RaftConfig#retainedBytes() size limit} for the entries that log compaction keeps.
          *
          * @param retainedBytes at least 0; the default is 64 MiB
          * @return this builder
@@ -459,7 +460,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#idleGroupsGoQuiet()}.
+         * Sets whether idle groups {@linkplain RaftConfig#idleGroupsGoQuiet() quiesce}, which stops their heartbeats.
          *
          * @param idleGroupsGoQuiet true or false; the default is false
          * @return this builder
@@ -470,7 +471,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#leaderPatience()}.
+         * Sets the {@linkplain RaftConfig#leaderPatience() timeout for requests while no leader is known}.
          *
          * @param leaderPatience at least the election timeout; the default is the request timeout
          * @return this builder
@@ -481,7 +482,7 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#stopsWhenRemoved()}.
+         * Sets whether a group {@linkplain RaftConfig#stopsWhenRemoved() stops} on a member that was removed from it.
          *
          * @param stopsWhenRemoved true or false; the default is true
          * @return this builder
@@ -492,7 +493,8 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets {@link RaftConfig#loopWaitsForDisk()}.
+         * Sets whether the consensus loop {@linkplain RaftConfig#loopWaitsForDisk() writes and syncs} small batches of
+         * log entries itself.
          *
          * @param loopWaitsForDisk true or false; the default is false
          * @return this builder

@@ -15,7 +15,10 @@ final class CommitNotifier {
 
     private static final int HEARTBEAT_DIVISOR = 25;
 
-    /** The number of back-to-back writes after which commit notifications are delayed. A pause resets the count. */
+    /**
+     * The number of back-to-back writes after which commit notifications are delayed. A gap between writes resets the
+     * count.
+     */
     private static final int BACK_TO_BACK_THRESHOLD = 8;
 
     private static final long NONE = Long.MAX_VALUE;

@@ -12,7 +12,9 @@ final class Inflights {
     static final int MIN_WINDOW = 4;
     /** A round trip that exceeds the minimum by this factor indicates queuing. */
     private static final int QUEUING_FACTOR = 3;
-    /** Each response raises the minimum round trip by 1/128, so that the estimate adapts if the link gets slower. */
+    /**
+     * Each response raises the estimated minimum round trip by up to 1/128, so that it adapts if the link gets slower.
+     */
     private static final int DECAY_DIVISOR = 128;
 
     private final long[] lastIndexes;

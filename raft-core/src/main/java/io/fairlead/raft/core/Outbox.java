@@ -38,10 +38,12 @@ public interface Outbox {
      */
     void readEntries(long peer, long from, long to, int maxBytes);
 
-    /** A read registered by {@link RaftServer#readIndex} is linearizable once {@code index} is applied here. */
+    /**
+     * Reports that a read from {@link RaftServer#readIndex} may be served once this member has applied {@code index}.
+     */
     void onReadReady(long readId, long index);
 
-    /** A read registered by {@link RaftServer#readIndex} cannot be served now. */
+    /** Reports that a read from {@link RaftServer#readIndex} was rejected. */
     void onReadRejected(long readId, Refusal refusal);
 
     /** Reports that this member or the leader rejected a proposal. The proposal will never be applied. */

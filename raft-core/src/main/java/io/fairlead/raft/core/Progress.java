@@ -42,7 +42,7 @@ final class Progress {
     boolean diskReadPending;
     /** The start index of the last disk read for this peer that returned no entries, or 0 if there was none. */
     long failedReadIndex;
-    /** An index that could not be read from disk twice. The peer needs a snapshot that includes it. */
+    /** The log index at which two disk reads have failed. The peer needs a snapshot that includes it. */
     long unreadableIndex;
     /** Whether the leader is waiting for a snapshot to be taken for this peer. */
     boolean snapshotRequested;

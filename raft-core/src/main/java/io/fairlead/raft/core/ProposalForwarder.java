@@ -18,10 +18,16 @@ import java.util.TreeMap;
  * for rejections, so a member may discard them if it no longer responds to messages for those terms.
  */
 final class ProposalForwarder {
-    /** The number of tracked sender process runs at which the records of earlier terms are discarded. */
+    /**
+     * When this many process runs of followers are tracked, the duplicate-detection records of earlier terms are
+     * discarded.
+     */
     private static final int PRUNE_THRESHOLD = 256;
 
-    /** The maximum number of sender process runs in one term. The leader then steps down, to bound its memory. */
+    /**
+     * The maximum number of follower process runs that the leader tracks in one term to detect duplicates. At this
+     * limit it steps down, to bound its memory.
+     */
     private static final int MAX_PROCESS_RUNS = 16_384;
 
     private final RaftServer server;

@@ -105,8 +105,8 @@ final class RoleTransitions {
     }
 
     /**
-     * Tells the most up-to-date voter to campaign, and steps down. Used when the leader loses its vote or gets priority
-     * 0.
+     * Tells the most up-to-date voter to campaign, and steps down. Used when the leader is no longer a voter or gets
+     * priority 0.
      */
     void transferLeadershipAndStepDown(Leadership leadership, long now) {
         Progress best = SuccessorSelector.selectBest(leadership, server.configuration(), Progress::hasIntactData);

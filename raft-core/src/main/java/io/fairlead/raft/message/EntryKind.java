@@ -2,7 +2,10 @@ package io.fairlead.raft.message;
 
 /** The type of an entry's payload. The codes are part of the log format and the wire format. */
 public enum EntryKind {
-    /** An empty entry that starts a leader's term (Raft paper, §8). */
+    /**
+     * An empty entry. A leader starts its term with one (Raft paper, §8), and a member in repair mode proposes one as a
+     * marker.
+     */
     NO_OP(0),
     /** A command for the state machine. */
     COMMAND(1),

@@ -21,19 +21,24 @@ public enum Refusal {
     IN_REPAIR,
     /** The member's disk is stalled or failing. */
     SICK_DISK,
-    /** A committed configuration no longer contains the candidate. */
+    /**
+     * The candidate or proposer is not a member of the group, or the target of a leadership transfer is not a voter.
+     */
     REMOVED,
     /** This member is not the leader. It knows no leader, or another member is the leader. */
     NOT_LEADER,
     /** The leader has had no response from a quorum for an election timeout. */
     NO_QUORUM,
-    /** The leader is transferring its leadership. */
+    /** A leadership transfer or a membership change is in progress. */
     TRANSFER_IN_PROGRESS,
     /** A queue is full. */
     OVERLOADED,
-    /** A leader of a later term superseded the proposal. It was not and will not be applied. */
+    /**
+     * The request was superseded and has no effect: a proposal by a leader of a later term, a membership change by a
+     * newer configuration, or a leadership transfer by a later request.
+     */
     SUPERSEDED,
-    /** A voter with a higher election priority is alive. */
+    /** A voter with a higher election priority campaigns first, or the target of a leadership transfer may not lead. */
     LOWER_PRIORITY,
     /** The command exceeds the group's size limit. A retry fails in the same way. */
     TOO_LARGE

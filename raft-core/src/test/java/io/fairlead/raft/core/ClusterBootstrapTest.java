@@ -247,7 +247,7 @@ class ClusterBootstrapTest {
         assertThat(differences).containsExactly("2 was started with leader leases, but this member without them");
     }
 
-    /** The second round needs new responses, to prove that all logs were empty at the same time. */
+    /** The second round of bootstrap probes needs new responses, to prove that all logs were empty at the same time. */
     @Test
     void duplicate_bootstrap_responses_do_not_count_for_the_next_round() {
         long first = flushAndGetProbeId();

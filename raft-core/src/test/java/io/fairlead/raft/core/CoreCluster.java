@@ -333,7 +333,7 @@ final class CoreCluster {
             lostUpTo = votesKnown ? new EntryId(newest.term(), Math.max(lostIndex, lostBefore)) : null;
         }
 
-        /** The disk of a member that is down is replaced by an empty one. */
+        /** Replaces the disk of a stopped member with an empty one. */
         void wipeDisk() {
             log.clear();
             history.clear();

@@ -467,7 +467,7 @@ class ElectionScenariosTest {
         assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
-    /** The snapshot may change the member's configuration. */
+    /** A member must not campaign while it receives a snapshot, because the snapshot may change its configuration. */
     @Test
     void member_does_not_campaign_while_receiving_a_snapshot() {
         ScriptedCluster cluster = ScriptedCluster.of(3).crash(3).elect(1);

@@ -97,7 +97,7 @@ class EntriesFromDiskTest {
         assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
-    /** Without the pause, a failing disk would be read again in every step. */
+    /** If replication did not pause after an empty read, a failing disk would be read again in every step. */
     @Test
     void empty_disk_read_pauses_replication_until_the_follower_responds() {
         progress.becomeReplicate();

@@ -678,7 +678,7 @@ class MembershipScenariosTest {
                 .isTrue();
     }
 
-    /** The member waits five election timeouts, in case a leader adds it again. */
+    /** A removed member waits five election timeouts before it reports its removal, in case a leader adds it again. */
     @Test
     void removal_is_reported_after_a_grace_period_without_leader_contact() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(4)

@@ -71,7 +71,7 @@ class PriorityScenariosTest {
         assertThat(cluster.leader()).isEqualTo(3);
     }
 
-    /** The preferred member may still be starting. */
+    /** A new leader delays the transfer because the member with the higher priority may still be starting. */
     @Test
     void new_leader_waits_two_election_timeouts_before_a_priority_transfer() {
         ScriptedCluster cluster = clusterPreferringMember3().isolate(3).elect(1);

@@ -135,7 +135,10 @@ class RepairSimulationTest {
         }
     }
 
-    /** Makes a member lose data if only a minority is then in repair. Returns 1 if it did, otherwise 0. */
+    /**
+     * Makes a member lose data, unless half or more of the members would then be in repair. Returns 1 if data was lost,
+     * otherwise 0.
+     */
     private static int injectDataLoss(List<CoreCluster.Node> nodes, CoreCluster.Node node, SplitMix choice) {
         long inRepair = nodes.stream()
                 .filter(each -> each != node && each.standing != Standing.WHOLE)

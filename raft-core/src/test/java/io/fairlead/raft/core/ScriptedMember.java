@@ -61,14 +61,14 @@ final class ScriptedMember implements Outbox {
     final List<String> configurations = new ArrayList<>();
     final List<String> repairs = new ArrayList<>();
     final List<Entry> applied = new ArrayList<>();
-    /** The IDs of the leaders that notified this member of its removal. */
+    /** The IDs of the leaders that notified this member of its removal; 0 if it learned of the removal from its log. */
     final List<Long> removedBy = new ArrayList<>();
 
     /** The peers for which entries were read from disk. */
     final List<Long> diskReadPeers = new ArrayList<>();
 
     final List<SnapshotMeta> fetching = new ArrayList<>();
-    /** The snapshots that the core has asked to install. */
+    /** The snapshots that the core has asked this member to install. */
     final List<SnapshotMeta> installs = new ArrayList<>();
 
     private @Nullable SnapshotMeta installing;
@@ -178,7 +178,8 @@ final class ScriptedMember implements Outbox {
     }
 
     /**
-     * Reports completed work to the core. Fails if that produces an output although the core said it could be deferred.
+     * Reports a completed write or apply to the core. Fails if that produces an output, although the core was not
+     * waiting for the completion.
      */
     private void reportCompletion(boolean awaited, String description, Consumer<RaftServer> completion) {
         long before = effects;
@@ -215,7 +216,7 @@ final class ScriptedMember implements Outbox {
         return true;
     }
 
-    /** Takes a snapshot of all that is applied and drops the log up to {@code upTo}. */
+    /** Takes a snapshot at the applied index, and compacts the log up to {@code upTo}. */
     void compact(long upTo) {
         long at = server.appliedIndex();
         SnapshotMeta meta = new SnapshotMeta(

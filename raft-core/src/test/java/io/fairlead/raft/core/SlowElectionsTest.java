@@ -9,9 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Elections that need more time than the election timeout, because votes must be synced first. */
+/** Tests elections that take longer than the election timeout, because votes must be synced to slow disks. */
 class SlowElectionsTest {
-    /** Lets time pass until all members follow one leader that has committed an entry. */
+    /**
+     * Runs until all members follow one leader and have committed an entry. Returns false if the time limit is reached.
+     */
     private static boolean runUntilLeaderElected(ScriptedCluster cluster, long limitMillis, long... syncMillis) {
         record Sync(long endMillis, int batches) {}
         Map<Long, Sync> running = new HashMap<>();

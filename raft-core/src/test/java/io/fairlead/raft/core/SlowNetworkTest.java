@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A network whose round trips take longer than the election timeout. */
+/** Tests a network whose round trips take longer than the election timeout. */
 class SlowNetworkTest {
     private static final int RETRANSMISSION_MILLIS = 200;
     private static final int DURATION_MILLIS = 10_000;
