@@ -61,8 +61,8 @@ final class CommandDispatcher {
     /**
      * Creates a dispatcher that writes to {@code store}.
      *
-     * @param commit commits the store's pending changes
-     * @param freeze captures the committed state for the corruption check at the given log index
+     * @param commit writes the store's pending batch to RocksDB
+     * @param freeze captures the state in RocksDB for the corruption check at the given log index
      */
     CommandDispatcher(StoreWriter store, Runnable commit, LongConsumer freeze) {
         this.store = store;
@@ -179,7 +179,7 @@ final class CommandDispatcher {
                 yield KvResult.of(store.keys().revision());
             }
             case STORE_COMPARE -> {
-                commit.run(); // Batch boundaries differ between members, so commit to hash the same state everywhere.
+                commit.run(); // Members batch commands differently; write now so that all hash the same state.
                 freeze.accept(command.index());
                 yield comparisons.begin((CompareStoresRequest) request, command.index());
             }

@@ -2,55 +2,79 @@ package io.fairlead.kv;
 
 /**
  * A capability that the cluster may use only from a certain {@link FeatureLevel}, because earlier releases would apply
- * it differently. Each names the class that has its fallback for lower levels. A request for a feature without a
- * fallback is rejected.
+ * it differently. Where a feature has a fallback for lower levels, its description names the class that implements the
+ * fallback. A request for a feature without a fallback is rejected.
  *
  * <p>A released level is frozen. A new feature gets the lowest level that has not been released.
  */
 public enum Feature {
     /**
-     * {@link KvCommand.Kind#ATOMIC_WRITE}, and the larger documents that it allows.
-     * Fallback: {@code AtomicWrites}.
+     * Enables {@link KvCommand.Kind#ATOMIC_WRITE}, and the larger documents that it allows. {@code AtomicWrites}
+     * handles lower feature levels.
      */
     ATOMIC_WRITES(2),
-    /** A NOSPACE alarm records whether a quota or an operator raised it. Fallback: {@code QuotaAlarm}. */
+    /**
+     * A NOSPACE alarm records whether a quota or an operator raised it. {@code QuotaAlarm} handles lower feature
+     * levels.
+     */
     ALARM_ORIGINS(2),
     /**
-     * {@link KvCommand.Kind#SKIP_REVISIONS}, and versions that jump after a restore.
-     * Fallback: {@link RestoredRevisions}.
+     * Enables {@link KvCommand.Kind#SKIP_REVISIONS}, and makes document and znode versions jump after a restore.
+     * {@link RestoredRevisions} handles lower feature levels.
      */
     REVISION_SKIPS(2),
-    /** The built-in limits are checked when a command is applied. Fallback: {@code ProposalCheck}. */
+    /**
+     * The built-in limits are checked when a command is applied. At lower feature levels, {@code ProposalCheck} checks
+     * them before it is proposed.
+     */
     DEFAULT_LIMITS(2),
-    /** Grants, API tokens and anonymous roles. Fallback for znodes: {@code ZnodeRights}. */
+    /**
+     * Enables grants by resource, API tokens and anonymous roles. For znodes, {@code ZnodeRights} handles lower feature
+     * levels.
+     */
     RESOURCE_GRANTS(2),
     /** A member can have several peer URLs, or a Unix socket. */
     MULTIPLE_PEER_URLS(2),
     /**
-     * Overrides and lists of checks are stored apart from what an instance reports.
-     * Fallback: {@code InstanceChange}.
+     * Operator overrides and health check lists are stored separately from the data that an instance reports.
+     * {@code InstanceChange} handles lower feature levels.
      */
     INSTANCE_OVERRIDES(2),
-    /** Nodes have records, and instances name their node. Fallback: {@code CatalogChanges}. */
+    /**
+     * Catalog nodes have their own records, and each instance names its node. {@code CatalogChanges} handles lower
+     * feature levels.
+     */
     NODES(2),
-    /** All voters send health probes, not only the leader. Fallback: {@code ProberRoster}. */
+    /** All voters send health probes, not only the leader. {@code ProberRoster} handles lower feature levels. */
     SHARED_PROBING(2),
-    /** A member probes the checks of {@code localhost} that its own host has registered. Fallback: {@code ProberRoster}. */
+    /**
+     * A member runs the {@code localhost} health checks that were registered from its own host. {@code ProberRoster}
+     * handles lower feature levels.
+     */
     LOCAL_PROBING(3),
-    /** A Consul session has an owner and health checks. Fallback: {@code ConsulSessionStore}. */
+    /** A Consul session has an owner and health checks. {@code ConsulSessionStore} handles lower feature levels. */
     CONSUL_SESSION_BINDINGS(2),
-    /** The flags of a Consul key are stored apart from its lock. Fallback: {@code KvTxnTranslator}. */
+    /**
+     * The flags of a Consul key are stored separately from its lock. {@code KvTxnTranslator} handles lower feature
+     * levels.
+     */
     CONSUL_KEY_FLAGS(2),
-    /** An etcd v2 write compares parent keys that its user may not read. Fallback: {@code KeysRoutes}. */
+    /**
+     * An etcd v2 write checks its parent keys even if its user may not read them. {@code KeysRoutes} handles lower
+     * feature levels.
+     */
     ETCD2_HIERARCHY_CHECKS(2),
     /** The health checker of a Nacos cluster can send HTTP headers. */
     NACOS_CHECK_HEADERS(2),
     /**
-     * SASL secrets, protected znodes, and {@code sasl}, {@code x509} and IPv6 ACLs.
-     * Fallback: {@code AclIdentities}.
+     * Enables SASL secrets, protected znodes, and {@code sasl}, {@code x509} and IPv6 ACLs. {@code AclIdentities}
+     * handles lower feature levels.
      */
     ZOOKEEPER_SECURITY(2),
-    /** A leader's own changes of znodes apply only in its term. Fallback: {@code TreeCache}. */
+    /**
+     * Znode changes that a leader initiates take effect only in that leader's term. {@code TreeCache} handles lower
+     * feature levels.
+     */
     ZOOKEEPER_FENCING(2),
     /** Znodes can be imported with their versions and times. */
     ZNODE_IMPORT(2),

@@ -80,8 +80,9 @@ public final class KvRestore {
      *     read or watched from. Use at least the number that the old cluster may have created since, so that clients
      *     that have seen one of them must resynchronize and no revision is used twice
      * @param needsDigest whether the file must end with a SHA-256 checksum; a snapshot does, a copied database does not
-     * @param skipsToClock whether the first command of the new cluster also advances the revision to the clock; see
-     *     {@link RestoredRevisions}. Without this, two restores of the same backup use the same revisions
+     * @param skipsToClock whether the first command of the new cluster also advances the revision to the current time
+     *     in microseconds; see {@link RestoredRevisions}. Without this, two restores of the same backup use the same
+     *     revisions
      */
     public record Terms(long revision, long skipped, boolean needsDigest, boolean skipsToClock) {
         /** Restores everything and skips no revisions. Use it for a source that contains every write. */

@@ -270,7 +270,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         db.flush(true);
         long flushed = durableIndex();
         if (flushed != applied) {
-            // Receivers would reject the incomplete snapshot forever. Failing makes Raft take a new one.
+            // Receivers would always reject this incomplete snapshot. Failing makes Raft take a new one.
             return out -> {
                 throw new IOException("the store has applied index " + applied + ", but flushed only " + flushed);
             };

@@ -31,7 +31,9 @@ public final class RestoredRevisions {
         return Feature.REVISION_SKIPS.isAvailableAt(featureLevel) || isClockBased(lastSkipped) ? lastSkipped : 0;
     }
 
-    /** {@return whether a revision was created after such a restore} */
+    /**
+     * {@return whether a revision is clock-based, which means that it was created after a restore or forced recovery}
+     */
     public static boolean isClockBased(long revision) {
         return revision >= FIRST_CLOCK_BASED;
     }

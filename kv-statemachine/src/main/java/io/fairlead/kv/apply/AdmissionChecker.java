@@ -38,7 +38,11 @@ public final class AdmissionChecker {
         METADATA_ONLY
     }
 
-    /** Creates a checker for the current state of {@code store}. {@code commit} commits the store's pending changes. */
+    /**
+     * Creates a checker for the current state of {@code store}.
+     *
+     * @param commit writes the store's pending batch to RocksDB
+     */
     public AdmissionChecker(StoreWriter store, Runnable commit) {
         alarms = store.alarms();
         accounts = store.auth().accounts();

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Executes an {@link AtomicWriteRequest}. The store must not commit partway through the request: a replay after a crash
- * would find its comparisons failing, and leave the rest undone.
+ * Executes an {@link AtomicWriteRequest}. The store must not write its batch to RocksDB partway through the request: a
+ * replay after a crash would find the comparisons failing, and leave the rest undone.
  *
  * <p><b>Threads:</b> the applier thread only.
  */
@@ -35,7 +35,11 @@ public final class AtomicWriteExecutor {
     private final Runnable commit;
     private final StoredVersion found = new StoredVersion();
 
-    /** Creates an executor that writes to {@code store}. {@code commit} commits the store's pending changes. */
+    /**
+     * Creates an executor that writes to {@code store}.
+     *
+     * @param commit writes the store's pending batch to RocksDB
+     */
     public AtomicWriteExecutor(StoreWriter store, KeyExecutor keyExecutor, Runnable commit) {
         this.keyExecutor = keyExecutor;
         this.commit = commit;

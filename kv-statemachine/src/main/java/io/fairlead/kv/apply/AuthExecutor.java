@@ -145,7 +145,8 @@ public final class AuthExecutor {
     }
 
     /**
-     * Replaces a token key that may differ between members. The decision must not depend on the present key.
+     * Sets the cluster-wide key for login tokens, unless one is already set or authentication is disabled. The decision
+     * must not depend on the current key, which may differ between members.
      *
      * @return false if nothing has changed
      */
@@ -401,7 +402,10 @@ public final class AuthExecutor {
                 .build());
     }
 
-    /** Grants may overlap, so each has permissions of its own, and revoking one leaves the others complete. */
+    /**
+     * Sets or revokes a role's grant. Grants may overlap, so each has its own permissions, and revoking one leaves the
+     * others complete.
+     */
     private boolean setGrant(SetGrant request) {
         if (request.getGrant().isEmpty()) {
             throw new RejectedChangeException(KvError.MALFORMED_COMMAND);

@@ -41,8 +41,8 @@ public final class ComparisonExecutor {
     }
 
     /**
-     * Cancels the comparison in progress, whose hashes predate a repair. If the CORRUPT alarm is active, requests a new
-     * comparison to recheck it.
+     * Cancels the comparison in progress, whose hashes predate a repair. If the CORRUPT alarm is active, marks it to be
+     * rechecked by the next comparison.
      */
     public void onStoresRepaired() {
         boolean hasAlarm = store.alarms().activeAlarms().alarms().contains(NO_MAJORITY);

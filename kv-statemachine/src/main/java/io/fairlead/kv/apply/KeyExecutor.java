@@ -28,7 +28,11 @@ public final class KeyExecutor {
     private final Runnable commit;
     private final ProtoWriter out = new ProtoWriter(4 << 10);
 
-    /** Creates an executor that writes to {@code store}. {@code commit} commits the store's pending changes. */
+    /**
+     * Creates an executor that writes to {@code store}.
+     *
+     * @param commit writes the store's pending batch to RocksDB
+     */
     public KeyExecutor(StoreWriter store, Runnable commit) {
         this.store = store;
         this.commit = commit;
@@ -76,7 +80,7 @@ public final class KeyExecutor {
         }
         keys.counters().add(StoreCounters.Kind.TXNS, 1);
         if (Txns.readsPastRevision(txn) && store.hasUncommittedChanges()) {
-            commit.run(); // Reads at past revisions see only committed data.
+            commit.run(); // Reads at past revisions do not see the pending batch.
         }
         out.clear(maxResponseBytes);
         beginWrite(Txns.mayBeLargeWrite(txn));
@@ -87,8 +91,8 @@ public final class KeyExecutor {
     }
 
     /**
-     * Begins a write. A large write reaches the database in several batches, so earlier commands are committed first:
-     * otherwise a crash could leave them partly stored.
+     * Begins a write. A large write reaches RocksDB in several batches, so the changes of earlier commands are written
+     * first: otherwise a crash could leave them partly stored.
      */
     private void beginWrite(boolean mayBeLarge) {
         if (!mayBeLarge) {

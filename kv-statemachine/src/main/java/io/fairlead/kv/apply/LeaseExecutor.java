@@ -57,7 +57,11 @@ public final class LeaseExecutor {
     private final TreeExecutor tree;
     private final Runnable commit;
 
-    /** Creates an executor that writes to {@code store}. {@code commit} commits the store's pending changes. */
+    /**
+     * Creates an executor that writes to {@code store}.
+     *
+     * @param commit writes the store's pending batch to RocksDB
+     */
     public LeaseExecutor(StoreWriter store, Runnable commit) {
         keys = store.keys();
         leases = store.leases();
@@ -139,8 +143,8 @@ public final class LeaseExecutor {
      * Expires leases, one revision each, and skips those that no longer exist. The request has no effect in another
      * term, because a new leader has extended the leases.
      *
-     * <p>The store must not commit between the leases. A replay after a crash would skip the deleted ones, and so
-     * expire more leases within its key budget than other members did.
+     * <p>The store must not write its batch to RocksDB between the leases. A replay after a crash would skip the
+     * deleted ones, and so expire more leases within its key budget than other members did.
      *
      * @param term the term of the command's log entry
      */

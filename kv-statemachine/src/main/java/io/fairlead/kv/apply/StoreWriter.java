@@ -105,7 +105,7 @@ public final class StoreWriter {
         return revisionTimes;
     }
 
-    /** Returns the index of the last applied log entry, whose changes may not be committed to the database yet. */
+    /** Returns the index of the last applied log entry, whose changes may not be written to RocksDB yet. */
     public long appliedIndex() {
         return appliedIndex;
     }
@@ -116,7 +116,7 @@ public final class StoreWriter {
         appliedTerm = term;
     }
 
-    /** Returns the approximate size of the changes that wait for the next commit. */
+    /** Returns the approximate size of the changes that are not written to RocksDB yet. */
     public int uncommittedBytes() {
         return batch.sizeBytes();
     }
@@ -125,13 +125,13 @@ public final class StoreWriter {
         return batch.count() > 0 || keys.hasUncommittedChanges();
     }
 
-    /** Returns the read view of the last commit. */
+    /** Returns the read view as of the last batch that was written to RocksDB. */
     public View committedView() {
         return keys.committedView();
     }
 
     /**
-     * Writes all changes since the last commit as one batch. Returns the new view, which the caller must publish to
+     * Writes all pending changes to RocksDB as one batch. Returns the new view, which the caller must publish to
      * readers.
      */
     public View commit() {
@@ -146,7 +146,7 @@ public final class StoreWriter {
         return keys.finishCommit(state, tables());
     }
 
-    /** Returns and clears the key changes that were committed since the last call. */
+    /** Returns and clears the key changes that were written to RocksDB since the last call. */
     public ChangeBatch takeChanges() {
         return keys.takeChanges();
     }

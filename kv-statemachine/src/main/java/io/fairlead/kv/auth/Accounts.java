@@ -24,7 +24,10 @@ public final class Accounts {
     /** The name of the user that must exist when authentication is enabled, and of the role with all permissions. */
     public static final String ROOT = "root";
 
-    /** Each user's entry has a copy of the permissions of its roles, so the cache could be far larger than the roles. */
+    /**
+     * The size limit of the permission cache. Each user's entry copies the permissions of its roles, so the cache could
+     * be far larger than the roles.
+     */
     private static final long MAX_CACHED_BYTES =
             Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 32);
 
@@ -40,7 +43,7 @@ public final class Accounts {
     private volatile AuthState state = AuthState.newBuilder().setRevision(1).build();
 
     /**
-     * The amount of users and roles.
+     * The counts and total size of users and roles.
      *
      * @param users the number of users
      * @param roles the number of roles
@@ -79,7 +82,7 @@ public final class Accounts {
         }
     }
 
-    /** Returns the current amount of users and roles. */
+    /** Returns the current counts and total size of users and roles. */
     public Totals totals() {
         return totals;
     }

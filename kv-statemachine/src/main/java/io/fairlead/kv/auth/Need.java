@@ -25,7 +25,10 @@ public interface Need {
     /** Allows any authenticated user, and anonymous callers if their protocol has a role for them. */
     Need USER = (rights, attached) -> true;
 
-    /** Allows a lease or a session: to any authenticated user, and to anonymous callers that may write something. */
+    /**
+     * The requirement for creating a lease or session. Authenticated users meet it, as do anonymous callers with any
+     * write permission.
+     */
     Need SESSION = (rights, attached) -> !rights.isAnonymous() || rights.mayWriteAny(KeyRange.all());
 
     /** Requires the root role. */

@@ -23,7 +23,7 @@ public final class TokenKeys {
         return ByteString.copyFrom(key);
     }
 
-    /** Returns whether the key still has to be set with a {@link #request}. */
+    /** Returns whether the cluster-wide key for login tokens still has to be set with a {@link #request}. */
     public static boolean isPending(KvStore store) {
         AuthState state = store.accounts().state();
         return state.getEnabled() && !state.getTokenKeyShared() && store.supports(Feature.SHARED_TOKEN_KEY);

@@ -51,7 +51,10 @@ final class LeaseCallBatcher {
     /** The delay before a failed lease call is retried. */
     private static final long RETRY_DELAY_NANOS = 20_000_000;
 
-    /** A request that was lost in an outage must not hold up renewals for the whole request timeout. */
+    /**
+     * The time after which an unanswered lease request is sent again, so that a lost request does not delay renewals
+     * until they time out.
+     */
     private static final long RESEND_NANOS = 1_000_000_000;
 
     /** Deadlines are checked at least this many times per timeout period. */
@@ -231,7 +234,9 @@ final class LeaseCallBatcher {
         sendPendingCalls();
     }
 
-    /** Completes the calls, except those whose lease is ending. */
+    /**
+     * Completes the calls from the leader's response. A call whose lease is being deleted stays pending for a retry.
+     */
     private void complete(List<Call> calls, ByteBuffer response) {
         ByteBuffer times = response.slice();
         for (Call call : calls) {

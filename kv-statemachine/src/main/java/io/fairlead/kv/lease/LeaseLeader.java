@@ -273,7 +273,8 @@ final class LeaseLeader {
         if (hasExpired(slot, now) || fenced.contains(id)) {
             return TimeToLive.ENDING;
         }
-        // Renew again: on arrival the lease may have been unloaded, or expired and not yet suspended.
+        // Renew again: when the request arrived, the lease may not have been loaded yet, or its expiry not yet
+        // suspended.
         renew(slot, receivedMillis);
         long checkpointSeconds = times.checkpointSeconds(slot);
         if (checkpointSeconds != 0) {

@@ -9,6 +9,9 @@ package io.fairlead.kv.lease;
 public record TimeToLive(long remainingSeconds, long grantedSeconds) {
     static final TimeToLive UNKNOWN = new TimeToLive(-1, 0);
 
-    /** The leader's signal to retry: the lease has expired, but no member has applied the expiry yet. */
+    /**
+     * The leader's signal to retry a renewal: the lease's expiry, or a write triggered by its idle timeout, is not
+     * applied yet.
+     */
     static final TimeToLive ENDING = new TimeToLive(-2, 0);
 }

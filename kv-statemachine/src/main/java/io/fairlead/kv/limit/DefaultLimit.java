@@ -19,9 +19,12 @@ public enum DefaultLimit {
     INSTANCE_LOADS("prefix/@sys/registry/loads/", "item=64KiB keys=2000000 bytes=256MiB"),
     /** The headers and bodies of the health checks of instances. */
     INSTANCE_SECRETS("prefix/@sys/registry/secrets/", "item=128KiB keys=2000000 bytes=256MiB"),
-    /** ZooKeeper nodes. One may have the largest ZooKeeper request that a member can be set to accept, plus its ACL. */
+    /** Limits ZooKeeper nodes. The item size allows for the largest configurable ZooKeeper request, plus an ACL. */
     ZNODES("prefix/@sys/zookeeper/tree", "item=17MiB keys=2000000 bytes=512MiB"),
-    /** The child counts of ZooKeeper nodes. Only direct writes are checked; otherwise the nodes bound them. */
+    /**
+     * Limits the records that hold the child counts of ZooKeeper nodes. Only direct writes to them are checked;
+     * otherwise the limit on nodes bounds them.
+     */
     ZNODE_CHILD_COUNTS("prefix/@sys/zookeeper/children", "item=64KiB keys=2000000 bytes=128MiB"),
     /** ZooKeeper sessions. */
     ZOOKEEPER_SESSIONS("prefix/@sys/zookeeper/sessions/", "item=1KiB keys=500000 bytes=64MiB"),

@@ -90,7 +90,7 @@ public final class Limit {
         return new Limit(CLUSTER, NO_KEYS, parse(text, List.of(Kind.LEASES)));
     }
 
-    /** Returns this limit with the fields that {@code override} has replaced. */
+    /** Returns a copy of this limit in which the fields that are set in {@code override} take precedence. */
     Limit overriddenBy(Limit override) {
         Map<Kind, Long> merged = new EnumMap<>(maximums);
         merged.putAll(override.maximums);

@@ -149,9 +149,9 @@ public final class Limits {
     }
 
     /**
-     * Returns the data below the prefix of a default limit, in constant time and at every feature level. It can be
-     * slightly ahead of what reads see. The keys of {@link DefaultLimit#CLUSTER} are the leases, and the usage of
-     * {@link DefaultLimit#AUTH} is always 0.
+     * Returns the number and size of the keys under a default limit's prefix, in constant time and at every feature
+     * level. The result can be slightly ahead of what reads see. For {@link DefaultLimit#CLUSTER}, the key count is the
+     * number of leases. The usage of {@link DefaultLimit#AUTH} is always 0.
      */
     public Usage usage(DefaultLimit limit) {
         return usage.getOrDefault(limit, Usage.NONE);
@@ -162,7 +162,7 @@ public final class Limits {
         usage.put(limit, now);
     }
 
-    /** Returns the error for a further lease, if the cluster has as many as it may have. */
+    /** Returns the error for granting another lease if the cluster has reached its lease limit, or else empty. */
     public Optional<KvResult> leaseRefusal() {
         return usage(DefaultLimit.CLUSTER).keys()
                         >= effective(DefaultLimit.CLUSTER).most(Kind.LEASES)

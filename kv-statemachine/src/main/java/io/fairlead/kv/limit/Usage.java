@@ -1,7 +1,7 @@
 package io.fairlead.kv.limit;
 
 /**
- * The data below a key prefix.
+ * The number and total size of the keys with a given prefix.
  *
  * @param keys the number of existing keys
  * @param bytes the size of these keys and their current values

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The key changes of one commit, in order. A batch that is too large for memory drops its changes, which must then be
- * read from disk with {@link ChangeReader}.
+ * The key changes of one RocksDB write batch, in order. A batch that is too large for memory drops its changes, which
+ * must then be read from disk with {@link ChangeReader}.
  *
  * <p><b>Memory:</b> immutable once published.
  */

@@ -29,7 +29,10 @@ final class CompactedDeletions {
     private static final int MAX_KEY_BYTES = 160;
     private static final byte[] SPANS = "deleted/".getBytes(StandardCharsets.US_ASCII);
 
-    /** The compactor's progress when it last wrote spans, and the revision up to which deletions are unknown. */
+    /**
+     * The key of the record that stores the compactor's progress, and the revision up to which compacted deletions were
+     * not tracked.
+     */
     private static final byte[] COVERAGE = "deletions-known".getBytes(StandardCharsets.US_ASCII);
 
     /** The spans of deleted keys, indexed by the {@link #recordKey} of their first key. */
@@ -113,7 +116,10 @@ final class CompactedDeletions {
                         .array());
     }
 
-    /** Merges the run of spans with the longest common prefix, so that many deletions in one place affect no other. */
+    /**
+     * Merges the adjacent key spans with the longest common prefix, so that many deletions under one prefix do not
+     * reduce precision elsewhere.
+     */
     private void mergeClosestSpans(BatchBuffer batch) {
         List<byte[]> firsts = List.copyOf(spans.keySet());
         int best = 0;

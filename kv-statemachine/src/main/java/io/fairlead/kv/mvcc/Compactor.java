@@ -84,8 +84,8 @@ public final class Compactor {
     }
 
     /**
-     * Starts deleting the versions that the compaction at {@code revision} made unreadable. That compaction must be
-     * committed.
+     * Starts deleting the versions that the compaction at {@code revision} made unreadable. That compaction must
+     * already be written to RocksDB.
      */
     public void requestCompaction(long revision) {
         if (revision > finished.value()) {

@@ -18,7 +18,7 @@ public final class HeldView {
         this.view = view;
     }
 
-    /** Lets the store abort the read from now on. A read of a single step can save this call. */
+    /** Lets the store abort the read from now on. A read that finishes in one step does not need this call. */
     public void allowAbort() {
         view.database().abortableReads().put(abort, view.sequence());
     }

@@ -73,7 +73,7 @@ final class KeyMetadataCache {
         return (int) slots[found + VERSION_AND_SUB];
     }
 
-    /** Caches the metadata of a key's latest committed version. */
+    /** Caches the metadata of the latest version of a key that was written to RocksDB. */
     void put(KeyHash key, long create, long mod, long version, int sub) {
         if (version >>> 31 != 0) {
             remove(key);
@@ -92,7 +92,7 @@ final class KeyMetadataCache {
         slots[found + VERSION_AND_SUB] = version << 32 | sub;
     }
 
-    /** Records that a key does not exist in the committed state. */
+    /** Records that a key does not exist in RocksDB. */
     void putAbsent(KeyHash key) {
         put(key, 0, ABSENT, 0, 0);
     }

@@ -3,7 +3,8 @@ package io.fairlead.kv.mvcc;
 import io.fairlead.kv.KeyRange;
 
 /**
- * Read access to the versioned keys: either a published view, or the applier's state including its uncommitted changes.
+ * Read access to the versioned keys: either a published view, or the applier's state including changes not yet written
+ * to RocksDB.
  *
  * <p>{@code at} is the revision to read, between {@link #compactedRevision} and {@link #revision}; 0 reads the latest
  * state.

@@ -80,7 +80,7 @@ public final class MvccWriter implements KeySpace {
      * Creates a writer that continues from the state stored in the database.
      *
      * @param state the stored revision and applied index
-     * @param batch the batch for the next commit, which the unversioned tables share
+     * @param batch the pending RocksDB batch, which the unversioned tables share
      * @param tables the in-memory tables for the first view; see {@link #finishCommit}
      */
     public MvccWriter(
@@ -114,7 +114,7 @@ public final class MvccWriter implements KeySpace {
         return counters;
     }
 
-    /** Returns the read view of the last commit. */
+    /** Returns the read view as of the last complete batch that was written to RocksDB. */
     public View committedView() {
         return committed;
     }
@@ -144,7 +144,7 @@ public final class MvccWriter implements KeySpace {
         changeCount = 0;
     }
 
-    /** Starts a write that may be flushed in several batches. All earlier writes must be committed. */
+    /** Starts a write that may reach RocksDB in several batches. No changes of earlier writes may be pending. */
     public void beginLargeWrite() {
         changeCount = 0;
         isLargeWrite = true;
@@ -317,7 +317,8 @@ public final class MvccWriter implements KeySpace {
     }
 
     /**
-     * Flushes a large write to the database when its batch is full. Readers do not see the changes until the commit.
+     * Writes part of a large write to RocksDB when its batch is full. Readers do not see the changes until the next
+     * view is published.
      */
     private void flushIfLarge() {
         if (isLargeWrite && (batch.sizeBytes() > MAX_BATCH_BYTES || pending.size() > MAX_PENDING)) {
@@ -410,7 +411,7 @@ public final class MvccWriter implements KeySpace {
         batch.append(trailer, 0, trailer.length);
     }
 
-    /** Returns the pending state of a key, initialized from its committed version on first use. */
+    /** Returns the pending state of a key, initialized from its version in RocksDB on first use. */
     private PendingVersion pendingVersionOf(byte[] key) {
         return pending.computeIfAbsent(key, this::committedVersion);
     }
@@ -593,7 +594,8 @@ public final class MvccWriter implements KeySpace {
     }
 
     /**
-     * Returns a reader of the committed state. Before reading a past revision, the caller must commit pending changes.
+     * Returns a reader that does not see pending changes. Before reading a past revision, the caller must write them to
+     * RocksDB.
      */
     private ViewReader committedReader() {
         return new ViewReader(committed);

@@ -50,7 +50,7 @@ final class PastVersionReader {
      *     {@code found}
      */
     boolean find(byte[] key, long revision, @Nullable StoredVersion newest, StoredVersion found) {
-        // Without bounds a search would pass over all that a compaction has deleted of other keys.
+        // Without bounds, a seek would scan the tombstones that compaction has left for other keys.
         try (Slice from = new Slice(Records.historyLowerBound(key));
                 Slice to = new Slice(Records.historyUpperBound(key));
                 ReadOptions ofKey =

@@ -6,7 +6,7 @@ import io.fairlead.kv.rocks.Family;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The uncommitted state of one key.
+ * The state of one key, including changes that are not written to RocksDB yet.
  *
  * <p><b>Threads:</b> the applier thread only.
  */
@@ -30,7 +30,7 @@ final class PendingVersion {
         inDatabase = false;
     }
 
-    /** Creates the state of an existing key from its committed version. */
+    /** Creates the state of an existing key from its version in RocksDB. */
     PendingVersion(KeyMetadataCache.KeyHash keyHash, long create, long mod, long version, int sub, long lease) {
         this.keyHash = keyHash;
         this.create = create;

@@ -1,6 +1,6 @@
 package io.fairlead.kv.mvcc;
 
-/** A read was ended because it kept compacted versions on disk whose space writes needed. It can be started again. */
+/** Thrown when the store aborts a slow read to free the disk space of compacted versions. The read can be retried. */
 public final class ReadAbortedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

@@ -35,8 +35,8 @@ public final class Views {
     }
 
     /**
-     * Whether the newest view's skipped revisions are provisional. Takes no reference: every linearizable read calls
-     * it.
+     * Returns whether a restored store has yet to advance its revision to the clock. Every linearizable read calls this
+     * method, so it avoids retaining the view.
      */
     public boolean awaitsRevisionSkip() {
         View view = current;

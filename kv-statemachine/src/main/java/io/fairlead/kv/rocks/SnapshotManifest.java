@@ -51,7 +51,7 @@ public record SnapshotManifest(long lastIncludedIndex, long appliedIndex) {
             if (found != expected) {
                 throw mismatch(claimed, "its last command has index " + found + " instead of " + expected);
             }
-        } else if (found < claimed && claimed > 1) { // Index 1 is the seed of a restored cluster, not a command.
+        } else if (found < claimed && claimed > 1) { // Index 1 is a restored cluster's snapshot, not a command.
             Directories.syncFile(Files.writeString(database.resolve(UNVERIFIED), Long.toString(claimed)));
         }
     }

@@ -50,7 +50,7 @@ final class HistorySize {
         return buckets.stream().mapToLong(Bucket::bytes).sum();
     }
 
-    /** The oldest revision whose compaction frees {@code bytes}, or else as much as possible. */
+    /** Returns the oldest revision at which a compaction frees {@code bytes}, or else the one that frees the most. */
     long findRevisionThatFrees(long bytes) {
         long freed = 0;
         long revision = 0;

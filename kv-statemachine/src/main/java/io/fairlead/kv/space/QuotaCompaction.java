@@ -72,7 +72,7 @@ final class QuotaCompaction {
     }
 
     /**
-     * Starts the next step, if one is due.
+     * Starts the next step of freeing space, if one is due: measuring history, compacting it, or rewriting files.
      *
      * @param used the size of the store
      * @param missing how many bytes must be freed before writes can continue; 0 or less if none

@@ -34,7 +34,7 @@ public final class FeatureLevelTable {
                 record == null ? FeatureLevel.INITIAL : ByteBuffer.wrap(record).getInt());
     }
 
-    /** The level after all commands so far, committed or not. */
+    /** Returns the feature level after all applied commands, including those not yet written to RocksDB. */
     public Level current() {
         return current;
     }

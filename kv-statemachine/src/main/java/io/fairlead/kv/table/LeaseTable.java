@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores leases and their attached keys on disk. Only uncommitted changes are in memory, so heap use does not grow with
- * the number of leases.
+ * Stores leases and their attached keys on disk. Only the changes in the pending RocksDB batch are in memory, so heap
+ * use does not grow with the number of leases.
  *
  * <p><b>Threads:</b> the applier thread only.
  */
@@ -60,7 +60,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
         countsByOwner.computeIfPresent(owner, (any, count) -> count + 1);
     }
 
-    /** Counts the committed leases by reading all of them. */
+    /** Counts the leases in RocksDB by reading all of them. Pending changes are not included. */
     public long countCommitted() {
         long[] count = {0};
         committed.scan(Long.MIN_VALUE, lease -> {
@@ -128,15 +128,16 @@ public final class LeaseTable implements LeaseAttachmentListener {
     }
 
     /**
-     * Returns whether a lease has gained or lost keys since the last commit. {@link #keys} does not see such changes.
+     * Returns whether the pending RocksDB batch attaches keys to a lease or detaches any. {@link #keys} does not see
+     * such changes.
      */
     public boolean hasUncommittedKeys(long id) {
         return withChangedKeys.contains(id);
     }
 
     /**
-     * Returns the first committed keys of a lease, stopping at {@code maxKeys} or once they total {@code maxBytes}. The
-     * scan resumes after {@link #markDeletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
+     * Returns the first keys of a lease from RocksDB, stopping at {@code maxKeys} or once they total {@code maxBytes}.
+     * The scan resumes after {@link #markDeletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
      */
     public KeyPage keys(long id, int maxKeys, int maxBytes) {
         byte[] from = id == resumeLease ? resumeKey : NOTHING;
@@ -148,8 +149,9 @@ public final class LeaseTable implements LeaseAttachmentListener {
     }
 
     /**
-     * Returns an up-to-date lookup of the keys of leases. It runs {@code commit} first if those keys have uncommitted
-     * changes.
+     * Returns an up-to-date lookup of the keys of leases.
+     *
+     * @param commit writes the pending batch to RocksDB; runs before a lookup if that batch changes the keys
      */
     public AttachedKeys attachedKeys(Runnable commit) {
         return new AttachedKeys() {

@@ -69,7 +69,7 @@ public final class LimitTable implements KeyUsageTracker {
                 : countUsage(keys, limit.builtIn(), true));
     }
 
-    /** Adds the changed usage counts to the batch that is about to be committed. */
+    /** Adds the changed usage counts to the batch that is about to be written to RocksDB. */
     public void writeUsage() {
         defaultUsage.write(featureLevel.current().number());
     }

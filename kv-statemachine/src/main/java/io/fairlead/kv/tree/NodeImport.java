@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores nodes of ZooKeeper with their Stat, parents first. Repeating an operation changes nothing, so an import can be
- * retried after an unknown outcome.
+ * Stores znodes that are imported from ZooKeeper with their original metadata (Stat), parents first. Repeating an
+ * operation changes nothing, so an import can be retried after an unknown outcome.
  */
 public final class NodeImport {
     private final TreeEdit edit;
@@ -134,7 +134,10 @@ public final class NodeImport {
                         .build());
     }
 
-    /** Adds ZooKeeper's creations to those of this cluster, so that no sequential name of either is used again. */
+    /**
+     * Adds a node's child creation count from ZooKeeper to this cluster's count, so that no sequential node name is
+     * reused.
+     */
     private void mergeCounter(String path, Znode node, ZnodeChildren source) {
         ZnodeChildren before = edit.readChildCounts(path, node);
         int imported = Math.max(before.getImported(), source.getCreated());

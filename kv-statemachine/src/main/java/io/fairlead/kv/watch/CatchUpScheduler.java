@@ -35,7 +35,8 @@ final class CatchUpScheduler {
     private final Views views;
     private final WatchLimits limits;
     private final NavigableMap<Revision, List<Watcher>> positions = new TreeMap<>();
-    private final List<Watcher> arrivals = new ArrayList<>(); // Added during a read, which may omit their keys.
+    // Watchers added during a disk read, which may omit their keys.
+    private final List<Watcher> arrivals = new ArrayList<>();
     private final List<WatchBatch> retained = new ArrayList<>();
     private long retainedAfter; // A watcher past this revision may skip ahead to the first retained batch.
     private long lostUpTo; // The last revision of the latest batch that could not be retained.

@@ -126,7 +126,10 @@ final class ChangeFeed {
         }
     }
 
-    /** While a progress request is pending, commits that change no watched key wake the worker too. */
+    /**
+     * Sets whether every applied batch wakes the watch worker, even if it changes no watched key. Pending progress
+     * requests need this.
+     */
     void wakeOnEveryCommit(boolean wakes) {
         wakesOnEveryCommit = wakes;
     }

@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of watched keys in one commit, which the applier passes to the watch worker.
+ * The changes of watched keys in one RocksDB write batch, which the applier passes to the watch worker.
  *
  * @param baseRevision the revision before the first change
  * @param lastRevision the revision of the last change
  * @param changes the changes; null if they must be read from disk
- * @param view the store after the commit, if a disk read may be needed; the receiver must release it
+ * @param view the store after the batch, if a disk read may be needed; the receiver must release it
  * @param compactedRevision the oldest revision whose changes the view has
  * @param bytes the approximate memory size of the changes
  */
@@ -43,7 +43,7 @@ record WatchBatch(
     }
 
     /**
-     * Returns the oldest revision to read from a batch's view. A compaction in the same commit has not deleted the
+     * Returns the oldest revision to read from a batch's view. A compaction in the same batch has not deleted the
      * batch's changes yet.
      */
     private static long compactedRevision(long baseRevision, @Nullable View view) {

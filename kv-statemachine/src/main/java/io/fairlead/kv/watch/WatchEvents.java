@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * A batch of events for a watcher, in revision order. The events of one revision are split across batches only if the
- * watcher allows fragmentation. Watchers of the same events share one instance, so it is serialized only once.
+ * watcher allows fragmentation or they exceed 16 MB. Watchers of the same events share one instance, so it is
+ * serialized only once.
  *
  * <p><b>Threads:</b> any.
  */

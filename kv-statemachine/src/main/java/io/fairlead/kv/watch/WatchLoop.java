@@ -81,7 +81,7 @@ final class WatchLoop {
         }
         deliverToLiveWatchers();
         catchUp.startNextRead();
-        // Do not read the feed's revision again: it may include a commit whose events have not been delivered yet.
+        // Do not read the feed's revision again: it may include a batch whose events have not been delivered yet.
         return Math.max(queuedRevision, processedRevision);
     }
 
@@ -94,7 +94,7 @@ final class WatchLoop {
         }
     }
 
-    /** Checks the pending progress requests of a stream soon, and after every commit until they are answered. */
+    /** Checks the pending progress requests of a stream soon, and after every applied batch until they are answered. */
     void awaitProgress(DefaultWatchStream stream) {
         awaitingProgress.add(stream);
         feed.wakeOnEveryCommit(true);

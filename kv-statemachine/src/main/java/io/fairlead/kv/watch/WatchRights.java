@@ -45,7 +45,10 @@ public interface WatchRights {
     /** Checks the permission to watch a range. Returns the error, or empty if access is allowed. */
     Optional<KvError> refusal(KeyRange range);
 
-    /** Returns whether the client receives changes in a range that one of its watchers overlaps, for display. */
+    /**
+     * Returns whether the client may read any key in a range. Used only to decide whether to show its watchers in a
+     * listing for that range.
+     */
     default boolean mayReadAny(KeyRange range) {
         return true;
     }

@@ -104,8 +104,8 @@ public final class Watches implements AutoCloseable {
     }
 
     /**
-     * Reports that a batch was committed and its view is published. Called on the applier thread before any request of
-     * the batch completes.
+     * Reports that a batch was written to RocksDB and its view is published. Called on the applier thread before any
+     * request of the batch completes.
      */
     public void committed(ChangeBatch changes) {
         feed.onCommitted(changes);
