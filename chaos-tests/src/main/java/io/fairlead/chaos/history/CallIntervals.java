@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * The invocation and response times of a set of calls, indexed to find when the latest of them may have taken effect.
  */
 final class CallIntervals {
-    /** The result if no call matches. It is less than every real timestamp. */
+    /** The time that a query returns if no call matches. It is less than every real timestamp. */
     static final long NEVER = Long.MIN_VALUE / 2;
 
     private final TreeMap<Long, Long> beginByEnd = new TreeMap<>();

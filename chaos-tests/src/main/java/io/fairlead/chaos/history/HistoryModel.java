@@ -23,13 +23,13 @@ public enum HistoryModel {
     LOCK,
     /** Leases, or the instances of a registry, which live as long as they are renewed. */
     LEASES,
-    /** Sets that only grow. */
+    /** The model of grow-only sets, whose reads must contain every value added earlier. */
     SETS,
-    /** Accounts between which money is moved. */
+    /** The model of bank accounts, whose total balance must be preserved by transfers. */
     ACCOUNTS,
-    /** Writes by lock owners or elected leaders, each with the writer's fencing token. */
+    /** The model of fenced writes: a lock owner or leader must not write after one with a greater fencing token has. */
     FENCES,
-    /** Key changes and the events that watchers receive for them. */
+    /** The model of watches, which must deliver every key change exactly once and in order. */
     WATCHES;
 
     /**

@@ -140,7 +140,10 @@ public final class Experiment {
     }
 
     private record ActiveWorkload(String name, Workload workload, HistoryRecorder recorder) {
-        /** A history of only failed calls has no anomaly, but proves nothing. */
+        /**
+         * Checks the workload's history. The result is undecided if no call succeeded, because such a history proves
+         * nothing.
+         */
         Verdict checkHistory() throws IOException {
             return recorder.successes() == 0
                     ? new Verdict.Unknown("no call succeeded: " + recorder.lastFailure())
@@ -196,7 +199,8 @@ public final class Experiment {
         while (!end.await(MAJORITY_PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
             long probeStart = timeline.now();
             boolean hasMajority = cluster.hasMajorityUp();
-            // A probe can wait for a timeout. A member was down from the probe's start, or up by its end.
+            // A probe can take as long as its timeout, so record a lost majority at the probe's start and a regained
+            // one at its end.
             timeline.recordMajority(hasMajority ? timeline.now() : probeStart, hasMajority);
         }
     }

@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class FreePort {
     private static final int COUNT = 1_000;
 
-    /** The first port of this test JVM's own range. All ranges end before 15,000, where the server tests' begin. */
+    /**
+     * The first port of this test JVM's own range. All ranges end before 15,000, where the ports of the server tests
+     * begin.
+     */
     private static final int FIRST = 11_000 + Integer.getInteger("fork", 0) % 4 * COUNT;
 
     private static final AtomicInteger NEXT =

@@ -31,7 +31,7 @@ public final class GatewayClient {
         this.client = builder.build();
     }
 
-    /** An HTTP client that trusts the member. */
+    /** Returns an HTTP client that trusts the member's TLS certificate. */
     public HttpClient client() {
         return client;
     }
@@ -41,7 +41,10 @@ public final class GatewayClient {
         return user;
     }
 
-    /** A login token of {@link #user}; empty if there is no user. */
+    /**
+     * Returns the login token of {@link #user}, logging in first if necessary. Returns an empty string if there is no
+     * user.
+     */
     public String token() throws IOException, InterruptedException {
         if (!user.isEmpty() && token.isEmpty()) {
             String login = "{\"name\":\"" + user + "\",\"password\":\"" + user + "\"}";

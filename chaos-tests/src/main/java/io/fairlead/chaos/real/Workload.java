@@ -12,7 +12,7 @@ public interface Workload {
     /** Sets the server options that this workload needs, before the members start. */
     default void configureMembers(Cluster cluster) {}
 
-    /** Creates the initial data. Called on a new, healthy cluster. */
+    /** Sets up the workload, for example by creating its initial data. Called on a new, healthy cluster. */
     default void prepare(ClientSession session) throws Exception {}
 
     /**

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The table of bugs in {@code docs/testing/mutants.md}. */
+/** Renders, reads and updates the table of injected bugs in {@code docs/testing/mutants.md}. */
 final class MutantTable {
     private static final Path FILE = Path.of("../docs/testing/mutants.md");
     private static final String BEGIN = "<!-- mutants: written by Survey -->\n";

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Searches for bugs from seed 0 on, and writes {@code found.txt} and the table in {@code docs/testing/mutants.md}. The
- * arguments are how many seeds to try, and the ids of the bugs, all if there are none.
+ * Finds a seed that detects each injected bug, and updates {@code found.txt} and the table in
+ * {@code docs/testing/mutants.md}. The arguments are the number of seeds to try and, optionally, the IDs of the bugs.
  */
 final class Survey {
     private Survey() {}

@@ -31,7 +31,8 @@ final class Installation {
     String clusterToken = "etcd-cluster";
 
     private final String[] options;
-    private final Map<Member, Integer> dnsPorts = new HashMap<>(); // Includes removed members.
+    // Also contains the ports of members that have been removed.
+    private final Map<Member, Integer> dnsPorts = new HashMap<>();
 
     Installation(Path directory, BuildLauncher build, List<String> options) throws IOException, InterruptedException {
         this.directory = directory;
@@ -99,7 +100,8 @@ final class Installation {
 
     /** Asserts that the running members have equal stores, the expected member list and no alarm. */
     void assertAgreement() {
-        // The store hash is that of the corruption check. It has no revision, so members may differ for a moment.
+        // The store hash cannot be requested for a fixed revision, so members may differ briefly while they apply
+        // entries.
         await("agreement").untilAsserted(() -> {
             Set<String> states = new HashSet<>();
             for (Member member : runningMembers()) {
@@ -117,7 +119,7 @@ final class Installation {
         });
     }
 
-    /** Whether a member's list has exactly the members of this installation. */
+    /** Returns whether the given member lists exactly the members of this installation. */
     boolean matchesMemberListOf(Member member) throws IOException, InterruptedException {
         return callForJson(member, "POST /v3/cluster/member/list {'linearizable':true}").findValues("peerURLs").stream()
                 .map(urls -> urls.path(0).asText())

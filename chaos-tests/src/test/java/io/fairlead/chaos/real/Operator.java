@@ -43,7 +43,8 @@ final class Operator {
                 bootstrap();
                 applications.registerProbedService(randomRunningMember());
             }
-            case START_61E5D5B5 -> bootstrap(); // That release does not probe services on a member's host.
+            // Release 61e5d5b5 does not probe services on a member's host, so no probed service is registered.
+            case START_61E5D5B5 -> bootstrap();
             case UPGRADE -> upgrade();
             case UPGRADE_DIVERGED, UPGRADE_WITH_ALARM -> upgradeDiverged(step == Step.UPGRADE_WITH_ALARM);
             case BACKUP -> tested.runTool(BuildLauncher.KV_BACKUP, "verify", backUp().file());
@@ -292,7 +293,7 @@ final class Operator {
         growTo(SIZE);
     }
 
-    /** Runs {@code kvctl member} until the cluster has the members of the installation. */
+    /** Retries a {@code kvctl member} command until the cluster's member list is the expected one. */
     private void changeMembers(String... arguments) {
         Member member = randomRunningMember();
         await("member " + arguments[0])

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random sequences of the manual's procedures on real processes. CONTRIBUTING.md lists the system properties. */
+/**
+ * Tests random sequences of operational procedures, such as backup, restore and upgrade, on real processes.
+ * CONTRIBUTING.md lists the system properties.
+ */
 @Tag("extended")
 class ProceduresTest {
     private static final String LOOPBACK = "127.0.0.1";

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The releases that have the registry, by feature level. */
+/** The earlier releases that upgrade tests start from, one for each feature level. */
 enum Release {
     LEVEL_1(1, "4c4a150"),
     LEVEL_2(2, "61e5d5b5");

@@ -25,7 +25,7 @@ final class Requests {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** A response, with status 503 if there was none. */
+    /** An HTTP response. A connection failure or timeout is represented as status 503. */
     private record Response(int status, String body) {}
 
     private Requests() {}

@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A procedure of the manual, which {@link Operator} carries out. */
+/** A procedure from the operations manual, such as a backup or an upgrade, which {@link Operator} carries out. */
 enum Step {
     START,
     START_4C4A150,

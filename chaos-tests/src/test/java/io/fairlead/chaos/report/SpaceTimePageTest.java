@@ -71,7 +71,7 @@ class SpaceTimePageTest {
         scheduleAtMicros(30, () -> trace.recordArrival(2, 20_000, "gets", new TimeoutNow(1, 2, 7)));
         Element arrow = findElements(renderPage(), "line", "gets").get(0);
         assertThat(numericAttribute(arrow, "x1")).isLessThan(numericAttribute(arrow, "x2"));
-        // Sent half-way between two rows.
+        // The message was sent halfway between two trace rows, so the arrow spans half a row.
         assertThat(numericAttribute(arrow, "y2") - numericAttribute(arrow, "y1"))
                 .isEqualTo(8);
         assertThat(arrow.getTextContent()).contains("TimeoutNow").contains("term=7");

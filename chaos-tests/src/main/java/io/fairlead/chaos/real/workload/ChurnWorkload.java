@@ -20,9 +20,9 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * The work of a large fleet in a short time: deployments under new service names, flapping instances, short-lived
- * instances of every protocol, publications and znode writes. No request may fail, so it runs without faults. The
- * members' {@link ResourceMonitor} must stop growing.
+ * Generates the load of a large fleet in a short time: deployments under new service names, flapping instances,
+ * short-lived instances of every protocol, configuration updates and znode writes. No request may fail, so the workload
+ * runs without faults. The resource usage that {@link ResourceMonitor} samples must stop growing.
  */
 final class ChurnWorkload implements Workload {
     private static final int INSTANCES_PER_SERVICE = 200;

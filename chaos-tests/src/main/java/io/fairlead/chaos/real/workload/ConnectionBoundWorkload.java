@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Instances that stay registered as long as their client is connected. Such clients reconnect and register again by
- * themselves, so the registry may differ from what a client wants for a while, but must then agree with it.
+ * The base class of workloads whose instances stay registered while their client is connected. Such clients reconnect
+ * and register again by themselves, so the registry may be out of date for a while, but must eventually list exactly
+ * the registered instances.
  */
 abstract class ConnectionBoundWorkload implements Workload {
     /**
@@ -25,7 +26,10 @@ abstract class ConnectionBoundWorkload implements Workload {
      */
     private static final Duration MAX_DELAY = Duration.ofSeconds(90);
 
-    /** The instance of a broken connection is removed when it expires, and each new leader may restart its TTL of 30 s. */
+    /**
+     * How long the instance of a broken connection may remain within one Raft term. Each new leader may restart its TTL
+     * of 30 s.
+     */
     private static final Duration MAX_EXPIRY = Duration.ofSeconds(35);
 
     private static final int INSTANCES_PER_CONNECTION = 5;
@@ -35,7 +39,10 @@ abstract class ConnectionBoundWorkload implements Workload {
     private final AtomicLong ids = new AtomicLong();
     private final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
 
-    /** A client that has at most one instance at a time. It runs its requests in order, and they may be repeated. */
+    /**
+     * A client connection that registers at most one instance at a time. Its requests run in order and are safe to
+     * retry.
+     */
     interface Connection {
         CompletableFuture<Boolean> register(String host);
 

@@ -24,7 +24,8 @@ final class ConsulLockWorkload implements Workload {
     public void runClient(ClientSession session) throws Exception {
         while (session.awaitNextCall()) {
             String lock = "locks/" + session.random().nextInt(LOCKS);
-            // A session has no effect on the history until it holds the lock.
+            // Record the session's creation as a release, which the checker ignores, because the session holds no lock
+            // yet.
             Optional<String> id = session.call(
                     Map.of("f", "release", "key", lock),
                     () -> HttpCalls.send(
@@ -75,7 +76,9 @@ final class ConsulLockWorkload implements Workload {
         return "{\"KV\":{\"Verb\":\"" + verb + "\",\"Key\":\"" + key + "\",\"Session\":\"" + session + "\"}}";
     }
 
-    /** Returns the key of the last operation; empty if the transaction was rolled back. */
+    /**
+     * Sends a Consul transaction. Returns the key-value entry of its last operation, or empty if it was rolled back.
+     */
     private static CompletableFuture<Optional<JsonNode>> transact(ClientSession session, String operations) {
         return HttpCalls.send(session, "PUT", "/v1/txn", "[" + operations + "]").thenApply(response -> {
             if (response.statusCode() == CONFLICT) {

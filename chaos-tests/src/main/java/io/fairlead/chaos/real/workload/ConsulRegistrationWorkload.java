@@ -5,7 +5,7 @@ import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.Member;
 import java.util.concurrent.CompletableFuture;
 
-/** Instances of a service that use Consul's agent API, with a TTL check. */
+/** Registers service instances with a TTL check through Consul's agent API. */
 final class ConsulRegistrationWorkload extends TtlWorkload {
     /** A new TTL check is critical, and its instance is deregistered after one minute, which is the minimum in Consul. */
     @Override
@@ -13,7 +13,7 @@ final class ConsulRegistrationWorkload extends TtlWorkload {
         return 60;
     }
 
-    /** Self-preservation would keep the abandoned instances for 10 minutes. */
+    /** Disables the registry's self-preservation, which would keep abandoned instances for 10 minutes. */
     @Override
     public void configureMembers(Cluster cluster) {
         cluster.members().forEach(Member::disableSelfPreservation);

@@ -48,7 +48,7 @@ final class HttpCalls {
                 });
     }
 
-    /** Starts a request with the credentials that its protocol expects. */
+    /** Creates a request builder with the authentication header that the API at the given path expects. */
     private static CompletableFuture<HttpRequest.Builder> newRequest(Member member, String path) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(member.clientUrl() + path)).timeout(TIMEOUT);

@@ -18,7 +18,7 @@ import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 
-/** Ephemeral instances of Nacos' Java client, which belong to its gRPC connection. */
+/** Registers ephemeral instances through the Nacos Java client. They exist as long as its gRPC connection does. */
 final class NacosClientRegistrationWorkload extends ConnectionBoundWorkload {
     private static final String SERVICE = "nacos-client";
 

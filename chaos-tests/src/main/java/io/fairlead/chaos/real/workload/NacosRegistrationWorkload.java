@@ -15,7 +15,7 @@ final class NacosRegistrationWorkload extends TtlWorkload {
         return 30;
     }
 
-    /** Self-preservation would keep the abandoned instances for 10 minutes. */
+    /** Disables the registry's self-preservation, which would keep abandoned instances for 10 minutes. */
     @Override
     public void configureMembers(Cluster cluster) {
         cluster.members().forEach(Member::disableSelfPreservation);

@@ -3,7 +3,7 @@ package io.fairlead.chaos.real.workload;
 import io.fairlead.chaos.real.ClientSession;
 import java.util.concurrent.CompletableFuture;
 
-/** Instances of a service that use the registry's own API. */
+/** Registers service instances through the registry's native HTTP API. */
 final class NativeRegistrationWorkload extends TtlWorkload {
     private static final String INSTANCES = "/registry/v1/services/native/instances/";
 

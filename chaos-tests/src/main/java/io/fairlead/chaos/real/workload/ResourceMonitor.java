@@ -67,7 +67,7 @@ final class ResourceMonitor {
                 .orElseThrow(() -> new IOException("the member has no metric " + name));
     }
 
-    /** Unlike {@link Files#walk}, this tolerates files that are deleted meanwhile. */
+    /** Returns the total size of a directory tree. Unlike {@link Files#walk}, this tolerates concurrent deletions. */
     private static long sizeOf(File file) {
         File[] children = file.listFiles();
         return children == null

@@ -12,7 +12,7 @@ public enum Workloads {
     REGISTER(RegisterWorkload::new),
     /** Transactions that append to lists, through jetcd. */
     APPEND(AppendWorkload::new),
-    /** Keys below prefixes, added and listed in JSON over HTTP. */
+    /** Adds keys under a prefix and lists them through the JSON gateway. */
     SET(SetWorkload::new),
     /** Transfers money between accounts through jetcd. */
     BANK(BankWorkload::new),
@@ -34,15 +34,15 @@ public enum Workloads {
     ROLES(RoleWorkload::new),
     /** Sessions, ephemeral nodes and watches, through ZooKeeper's client. */
     ZNODES(ZnodeWorkload::new),
-    /** Instances that use the registry's own API. */
+    /** Registers instances through the registry's native API. */
     NATIVE_REGISTRATION(NativeRegistrationWorkload::new),
-    /** Instances that use Nacos' HTTP API. */
+    /** Registers instances through the Nacos HTTP API. */
     NACOS_REGISTRATION(NacosRegistrationWorkload::new),
-    /** Instances of Nacos' Java client. */
+    /** Registers instances through the Nacos Java client. */
     NACOS_CLIENT_REGISTRATION(NacosClientRegistrationWorkload::new),
-    /** Instances that are znodes, as with Curator. */
+    /** Registers instances as ephemeral znodes, as Curator does. */
     ZOOKEEPER_REGISTRATION(ZooKeeperRegistrationWorkload::new),
-    /** Instances that use Consul's agent API. */
+    /** Registers instances through Consul's agent API. */
     CONSUL_REGISTRATION(ConsulRegistrationWorkload::new),
     /** Acquires Consul locks and writes the protected keys. */
     CONSUL_LOCK(ConsulLockWorkload::new),

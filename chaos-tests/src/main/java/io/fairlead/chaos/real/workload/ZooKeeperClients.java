@@ -43,7 +43,7 @@ final class ZooKeeperClients {
         return client;
     }
 
-    /** Creates a node that everyone may use, unless it exists. */
+    /** Creates a znode with an open ACL, unless it already exists. */
     static CompletableFuture<Boolean> create(ZooKeeper client, String node, byte[] data, CreateMode mode) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         client.create(

@@ -9,7 +9,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Instances that are ephemeral znodes in the format of Curator's service discovery. */
+/** Registers instances as ephemeral znodes in the format of Curator's service discovery. */
 final class ZooKeeperRegistrationWorkload extends ConnectionBoundWorkload {
     private static final String SERVICE = "curator";
     private static final String PARENT = "/services/" + SERVICE;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.chaos.check.Verdict;
 import org.junit.jupiter.api.Test;
 
-/** A resource counts as flat if it has stopped growing by the end of a run. */
+/** Tests that resource usage passes the check only if it has stopped growing by the end of a run. */
 class ResourceMonitorTest {
     @Test
     void resource_usage_that_plateaus_or_cycles_passes() {

@@ -295,7 +295,10 @@ public final class Kvctl {
         return program;
     }
 
-    /** Credentials on the command line take precedence over the other kind of credentials in the environment. */
+    /**
+     * Returns an option's value from the environment, or null. A {@code --token} on the command line hides a user in
+     * the environment, and {@code --user} hides a token.
+     */
     private @Nullable String environmentValue(OptionSpec option) {
         String name = option.longestName();
         boolean isOverridden = (name.equals("--user") && isOnCommandLine("--token"))

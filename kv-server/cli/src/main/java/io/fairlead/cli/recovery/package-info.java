@@ -1,6 +1,6 @@
 /**
- * Disaster recovery: the command {@code force-new-cluster}, which continues with one survivor after permanent quorum
- * loss, and the marker files that record how a run ended.
+ * The {@code force-new-cluster} command, which recovers a cluster from one surviving member after permanent quorum
+ * loss.
  */
 @NullMarked
 package io.fairlead.cli.recovery;

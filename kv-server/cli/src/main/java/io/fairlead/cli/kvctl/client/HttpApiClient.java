@@ -102,7 +102,7 @@ public final class HttpApiClient {
                 isRepeatable));
     }
 
-    /** Like {@link #send}, for one of many large requests. It waits long enough to outlast an election under load. */
+    /** Posts one batch of binary data, with retries. The timeout is long enough to outlast an election under load. */
     public JsonNode postBytes(String path, byte[] body) {
         Duration timeout = config.timeout().compareTo(BATCH_TIMEOUT) > 0 ? config.timeout() : BATCH_TIMEOUT;
         Request request = new Request(
@@ -206,12 +206,15 @@ public final class HttpApiClient {
         }
     }
 
-    /** Whether an attempt of the last {@link #send} may have been applied without a response that says so. */
+    /** Returns whether an attempt of the last {@link #send} failed in a way that leaves open whether it was applied. */
     public boolean hasUnknownOutcome() {
         return hasUnknownOutcome;
     }
 
-    /** Status 507 is a full store or a limit, which a retry does not change. */
+    /**
+     * Returns whether the response is a retryable server error. Status 507 is not: it reports a full store or an
+     * exceeded limit.
+     */
     private static boolean isUnavailable(HttpResponse<String> response) {
         return response.statusCode() >= 500 && response.statusCode() != 507;
     }

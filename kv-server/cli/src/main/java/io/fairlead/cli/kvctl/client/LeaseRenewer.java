@@ -15,7 +15,7 @@ public record LeaseRenewer(ClusterClient client, long lease) {
                 LeaseKeepAliveResponse.parser());
     }
 
-    /** Retries while the cluster is unavailable, because a lease does not expire without a quorum. */
+    /** Renews the lease, and retries while the cluster is unavailable. A lease does not expire without a quorum. */
     public LeaseKeepAliveResponse renewWhenAvailable(Consumer<CallException> onFirstFailure) {
         for (boolean isFirst = true; ; isFirst = false) {
             try {

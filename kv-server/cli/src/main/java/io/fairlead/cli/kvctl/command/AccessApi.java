@@ -29,7 +29,7 @@ final class AccessApi {
     /** Creates a client for the routes below the given root path. */
     AccessApi(CommandContext context, String root) {
         this.root = root;
-        // Checked before the request, because a new token cannot be printed a second time.
+        // Validate the output format before sending a request, because a newly created API token is returned only once.
         if (!Set.of("simple", "table", "json", "fields").contains(context.options().outputFormat)) {
             throw new CommandException(
                     CommandException.BAD_OPTION, "unsupported output format: use simple, table, json or fields");
@@ -50,7 +50,10 @@ final class AccessApi {
         return http.send("GET", root + path, null);
     }
 
-    /** Makes a change. {@code remedy} says what to do if it is not known whether the change was applied. */
+    /**
+     * Sends a write request. If its outcome is unknown, the error message includes {@code remedy} as advice to the
+     * user.
+     */
     JsonNode sendChange(String method, String path, @Nullable JsonNode body, String remedy) {
         try {
             return http.send(method, root + path, body);
@@ -74,7 +77,7 @@ final class AccessApi {
         return sendChange(method, path, body, "it is safe to run the command again");
     }
 
-    /** Prints one object, which is {@code line} in the simple format. */
+    /** Prints one JSON object in the selected output format. The simple format prints {@code line} instead. */
     void printLine(JsonNode json, String line) {
         List<String> columns = json.propertyStream().map(Map.Entry::getKey).toList();
         context.print(new Result(json, List.of(json), columns, List.of(line)));

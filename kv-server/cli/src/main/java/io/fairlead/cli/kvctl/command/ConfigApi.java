@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Calls the routes below {@code /config/v1} that work on whole namespaces, and previews changes before it makes them. */
+/** A client for the configuration API below {@code /config/v1}, which can preview changes before it applies them. */
 final class ConfigApi {
     static final String ROOT = "/config/v1";
 
@@ -70,7 +70,7 @@ final class ConfigApi {
         return http.sendWithLongTimeout("GET", ROOT + path, new byte[0], true);
     }
 
-    /** Publishing the same content again changes nothing, so the request can be repeated. */
+    /** Sends a PUT request with retries, which are safe because publishing the same content again changes nothing. */
     JsonNode put(String path, byte[] body) {
         return http.sendWithLongTimeout("PUT", ROOT + path, body, true);
     }

@@ -155,7 +155,7 @@ final class DocumentChange {
             Files.writeString(file, now.path("content").asText());
             boolean isKept = true;
             try {
-                // As in git, the variable is a shell command, which may have options.
+                // Run the editor through the shell, as git does, because VISUAL and EDITOR may contain options.
                 if (Subprocess.run(
                                 List.of("sh", "-c", context.editor() + " \"$1\"", "sh", file.toString()),
                                 Map.of(),

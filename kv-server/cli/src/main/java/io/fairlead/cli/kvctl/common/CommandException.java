@@ -4,7 +4,7 @@ package io.fairlead.cli.kvctl.common;
 public class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** A call failed, the command did not complete, or an argument is not recognized. */
+    /** The exit code for a failed call, an incomplete command or an unrecognized argument. */
     public static final int FAILED = 1;
     /** The exit code for a failure to connect or authenticate. */
     public static final int NO_CONNECTION = 2;
@@ -14,7 +14,7 @@ public class CommandException extends RuntimeException {
     public static final int BAD_OPTION = 4;
     /** The exit code for a command that was interrupted, or canceled by the server. */
     public static final int INTERRUPTED = 5;
-    /** Arguments are missing, malformed, or contradict each other. */
+    /** The exit code for missing, malformed or conflicting arguments. */
     public static final int BAD_ARGUMENTS = 128;
 
     private final int exitCode;

@@ -63,7 +63,7 @@ public final class TempPath implements AutoCloseable {
                 Files.deleteIfExists(item);
             }
         } catch (IOException | UncheckedIOException e) {
-            // The next run deletes the leftovers when it starts.
+            // The cleanup is best effort. Files that cannot be deleted are left behind.
         }
     }
 

@@ -87,7 +87,7 @@ final class YamlFormat implements KeyFileFormat {
     /** Returns the root of the file's only non-empty YAML document, or null if there is none. */
     private static @Nullable Node parseSingleDocument(SourceFile source) throws IOException {
         String text = source.readText();
-        YamlValidator.check(text, false); // Bounds what aliases expand to, and refuses cycles.
+        YamlValidator.check(text, false); // Limits the expansion of YAML aliases, and rejects cyclic aliases.
         if (source.validates()) {
             try {
                 YamlValidator.check(text, true);

@@ -19,7 +19,10 @@ public final class Keyboard implements AutoCloseable {
         stty("-icanon", "-echo");
     }
 
-    /** Waits for the user to press a key, and returns false if the timeout expires first. */
+    /**
+     * Waits until the user presses the given key, and discards all other keys. Returns false if the timeout expires
+     * first.
+     */
     public boolean awaitKey(char key, Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
         try {
@@ -32,7 +35,7 @@ public final class Keyboard implements AutoCloseable {
                 Sleeps.sleepMillis(POLL_MILLIS);
             }
         } catch (IOException e) {
-            Sleeps.sleepMillis(time.toMillis()); // There is no keyboard input.
+            Sleeps.sleepMillis(time.toMillis()); // Standard input cannot be read, so just wait for the timeout.
         }
         return false;
     }

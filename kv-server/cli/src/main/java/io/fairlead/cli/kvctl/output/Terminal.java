@@ -74,7 +74,7 @@ public record Terminal(
         return isStdoutTty && hasColors ? color.escapeCode + text + "\u001b[0m" : text;
     }
 
-    /** Reads a line from standard input, or returns null at the end of input. */
+    /** Reads a line from standard input. Returns null if the input ends before a newline. */
     public @Nullable String readLine() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try {

@@ -14,7 +14,7 @@ final class SnappyBlocks extends InputStream {
     private final JuteInput in;
     private final ByteBuf block = Unpooled.buffer(32 << 10, 16 << 20);
 
-    /** {@code compressed} must support {@link #mark}. */
+    /** Creates the stream. {@code compressed} must support {@link #mark}. */
     SnappyBlocks(InputStream compressed) throws IOException {
         in = new JuteInput(compressed);
         in.readFully(new byte[HEADER_BYTES]);

@@ -21,7 +21,7 @@ final class SnapshotReader {
     private static final int GZIP_MAGIC = 0x1F8B;
     private static final long OPEN_ACL_ID = -1;
 
-    /** The checksum and the "/" that end each section. */
+    /** The size of the checksum and the "/" that end each section of a snapshot. */
     private static final int SEAL_BYTES = 13;
 
     private static final int DIGEST_BYTES = 20;

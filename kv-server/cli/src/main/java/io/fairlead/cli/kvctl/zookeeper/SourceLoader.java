@@ -30,9 +30,9 @@ public final class SourceLoader {
     private long reachedZxid;
 
     /**
-     * The state that was read.
+     * The ZooKeeper state that was loaded from its files.
      *
-     * @param afterZxid the start of the next epoch, which is above what any server of the ensemble has shown to clients
+     * @param afterZxid the first zxid of the next epoch, which exceeds every zxid that clients have seen
      * @param description which files were read, for the preview
      */
     public record Source(SourceTree tree, long afterZxid, ObjectNode description) {}
@@ -70,7 +70,8 @@ public final class SourceLoader {
         for (int i = files.snapshots().size() - 1; i >= 0; i--) {
             Path file = files.snapshots().get(i);
             long zxid = zxidOf(file);
-            if ((int) zxid != 0) { // The start of an epoch is not a transaction.
+            // A zxid whose counter is 0 marks the start of an epoch, and has no transaction in the log.
+            if ((int) zxid != 0) {
                 reachedZxid = Math.max(reachedZxid, zxid);
             }
             InputStream opened = open(file);

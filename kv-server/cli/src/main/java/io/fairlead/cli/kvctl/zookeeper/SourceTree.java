@@ -22,7 +22,7 @@ public final class SourceTree {
     private final Map<Long, Set<String>> ephemerals = new HashMap<>();
     private long heapBytes;
 
-    /** All transactions up to this one are in the tree. */
+    /** The zxid up to which all transactions have been applied to the tree. */
     long zxid;
 
     /**
@@ -34,7 +34,7 @@ public final class SourceTree {
     /** The digest that ZooKeeper computed at {@link #zxid}. */
     OptionalLong recordedDigest = OptionalLong.empty();
 
-    /** The tree of a new ZooKeeper server. */
+    /** Creates the tree of a new ZooKeeper server, which has only the built-in znodes. */
     static SourceTree newServerTree() {
         SourceTree tree = new SourceTree();
         for (String path : TreePaths.BUILT_IN.keySet()) {

@@ -30,7 +30,7 @@ public final class TreeImport {
     private static final int BATCH_NODES = 1_000;
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** The operation's framing, and the fields that a conflict adds after the preview. */
+    /** The bytes reserved per import operation for its framing and for the fields that resolve a conflict. */
     private static final int OP_BYTES = 32;
 
     private final SourceLoader.Source source;

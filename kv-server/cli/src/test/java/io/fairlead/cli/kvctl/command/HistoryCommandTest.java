@@ -28,11 +28,11 @@ class HistoryCommandTest {
     void start() throws IOException {
         member = new TestMember();
         screen = new Screen(member.port());
-        put("/shop/colour", "red"); // revision 2
+        put("/shop/colour", "red"); // This first write creates revision 2.
         put("/shop/size", "10");
         put("/shop/colour", "blue");
         assertThat(screen.call("del", "/shop/size").exitCode()).isZero();
-        put("/shop/name", "corner\nshop"); // revision 6
+        put("/shop/name", "corner\nshop"); // This last write creates revision 6.
     }
 
     @AfterEach
