@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Pending membership changes and leadership transfers. They are completed at the end of the step, when their effect is
- * visible to all threads.
+ * Tracks pending membership changes and leadership transfers. Their futures complete at the end of the event loop's
+ * step, when their effect is visible to all threads.
  *
  * <p><b>Threads:</b> the loop; futures are completed on the notifier.
  */
@@ -63,7 +63,7 @@ final class AdminRequests {
         }
     }
 
-    /** Fails all pending requests because the group is stopping. */
+    /** Fails all pending membership changes and leadership transfers because the group is stopping. */
     void failAll(RaftException failure) {
         waiting.values().forEach(done -> fail(done, failure));
         waiting.clear();

@@ -100,7 +100,7 @@ public final class Group<R> implements RaftGroup<R> {
         this.effects = new Effects<>(parts, recovery, inbox, events, published, pending, pendingReads, source);
         this.loop = new GroupLoop<>(parts, inbox, effects, published, events, timeoutAdvisor, this::onHalted);
         this.server = effects.server();
-        published.publish(server); // The status shows the recovered log before the loop has run.
+        published.publish(server); // Publish now, so that the status shows the recovered log before the loop has run.
     }
 
     /**

@@ -299,7 +299,7 @@ public final class Host implements Transport.Receiver {
         groups.values().forEach(Group::checkCloseWouldNotDeadlock);
     }
 
-    /** Closes all groups, without waiting. */
+    /** Starts to close all groups. The returned future completes when they have stopped. */
     public CompletableFuture<Void> beginClose(Duration timeout) {
         closed = true;
         if (nodeHeartbeat != null) {

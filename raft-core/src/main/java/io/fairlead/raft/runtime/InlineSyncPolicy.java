@@ -49,7 +49,7 @@ final class InlineSyncPolicy {
 
     private static boolean isSmall(PersistBatch batch) {
         if (batch.reset() != null || batch.truncateFrom() != 0 || batch.endsRepair()) {
-            return false; // These batches may delete files, which is slow.
+            return false; // A log reset, a truncation or the end of a repair may delete files, which is slow.
         }
         List<Entry> entries = batch.entries();
         long bytes = 0;

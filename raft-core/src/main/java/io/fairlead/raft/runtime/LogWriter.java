@@ -95,7 +95,8 @@ final class LogWriter {
         this.listeners = listeners;
         this.workers = workers;
         this.inlineSync = inlineSync;
-        this.prepareEveryBytes = segmentBytes / 128; // This is half the size of the first segment after a start.
+        // The next segment is preallocated when the small first segment after a start is half full.
+        this.prepareEveryBytes = segmentBytes / 128;
         this.stage = new Stage<>(workers.logWriter(), this::write);
     }
 

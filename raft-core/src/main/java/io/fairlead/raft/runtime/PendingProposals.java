@@ -51,7 +51,10 @@ final class PendingProposals<R> {
         return lastSequence.incrementAndGet();
     }
 
-    /** Adds a proposal, or returns false if it would exceed the limit on pending proposals or bytes. */
+    /**
+     * Adds a proposal, or returns false if it would exceed the limit on pending proposals or bytes. The byte limit does
+     * not apply if no other proposal is pending.
+     */
     boolean add(Proposal<R> proposal) {
         long before = bytes.getAndAdd(proposal.bytes);
         if (count.incrementAndGet() > capacity || (before > 0 && before + proposal.bytes > maxBytes)) {

@@ -89,7 +89,7 @@ final class ProposalTracker<R> {
         if (server.isLeader()) {
             proposal.submittedTerm = server.term();
         } else {
-            // afterFlush sets the term, once the proposal has been forwarded.
+            // recordForwardingTerm() sets the term, once the proposal has been forwarded.
             proposal.submittedTerm = Proposal.NOT_SUBMITTED;
             submitted.add(proposal);
         }

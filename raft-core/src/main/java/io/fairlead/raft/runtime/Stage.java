@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Memory:</b> the queue has no limit of its own. Each user limits its items in flight.
  */
 final class Stage<T> {
-    /** A larger batch would delay timers and the other groups that share the worker. */
+    /** The maximum number of items per batch. More would delay timers and the other groups that share the worker. */
     private static final int MAX_BATCH = 4096;
 
     private final Worker worker;
@@ -101,7 +101,7 @@ final class Stage<T> {
         try {
             handleBatch(false);
         } finally {
-            // Read the field before clearing `scheduled`, which lets another worker change it.
+            // Read `backlog` before clearing `scheduled`, because another worker may change the backlog after that.
             boolean hasBacklog = backlog != null;
             scheduled.set(false);
             rescheduleIfNotEmpty(hasBacklog);

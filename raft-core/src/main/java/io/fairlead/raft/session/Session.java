@@ -74,7 +74,8 @@ public final class Session<R> {
     }
 
     /**
-     * Calls {@link #propose(ByteBuffer, Duration)} with {@link SessionConfig#patience()} as the timeout.
+     * Proposes a command that is applied exactly once, with the default timeout ({@link SessionConfig#patience()}). See
+     * {@link #propose(ByteBuffer, Duration)}.
      *
      * @param command the command, which is copied before this method returns
      * @return the result from the state machine

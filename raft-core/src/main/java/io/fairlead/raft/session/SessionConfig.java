@@ -117,7 +117,7 @@ public final class SessionConfig<R> {
         }
 
         /**
-         * Sets {@link SessionConfig#timeout()}.
+         * Sets how long a session may go without a command or keep-alive before it expires.
          *
          * @param timeout at least 100 ms; the default is 1 minute
          * @return this builder
@@ -128,7 +128,7 @@ public final class SessionConfig<R> {
         }
 
         /**
-         * Sets {@link SessionConfig#maxSessions()}.
+         * Sets the maximum number of sessions. Opening another one evicts the least recently used session.
          *
          * @param maxSessions at least 1; the default is 10,000
          * @return this builder
@@ -139,7 +139,7 @@ public final class SessionConfig<R> {
         }
 
         /**
-         * Sets {@link SessionConfig#maxUnanswered()}.
+         * Sets the maximum number of commands in flight per session.
          *
          * @param maxUnanswered at least 1; the default is 128
          * @return this builder
@@ -150,7 +150,7 @@ public final class SessionConfig<R> {
         }
 
         /**
-         * Sets {@link SessionConfig#patience()}.
+         * Sets the default timeout of a command, including all retries.
          *
          * @param patience at least 1 ms; the default is 30 s
          * @return this builder

@@ -56,7 +56,10 @@ final class SessionRowStore<R> implements SessionTableListener<R> {
         changed.put(new Key(0, 0), () -> SessionTableCodec.toBytes(out -> format.writeTime(time, out)));
     }
 
-    /** Writes the rows that have changed since the previous call. All cached results must have their values. */
+    /**
+     * Writes the rows that have changed since the previous call. The batch's commands must have been executed, so that
+     * their results are known.
+     */
     void writeTo(Rows rows) {
         changed.forEach((key, row) -> {
             if (row == null) {

@@ -55,7 +55,7 @@ class CrashPointsTest {
         assertThat(writes).containsSubsequence("write configuration", "compact", "write configuration", "compact");
     }
 
-    /** The old leader's log is shorter or longer than the snapshot, and conflicts with it. */
+    /** The old leader's log ends before or after the snapshot's last index, and conflicts with the snapshot. */
     @ParameterizedTest(name = "{0} uncommitted entries")
     @ValueSource(ints = {3, 40})
     void snapshot_replaces_the_uncommitted_entries_of_an_old_leader(int uncommitted) {

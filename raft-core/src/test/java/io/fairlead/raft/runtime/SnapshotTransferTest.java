@@ -261,7 +261,8 @@ class SnapshotTransferTest {
         long[] count = {0};
         wire.onChunk = chunk -> ++count[0] % 7 == 0 ? corruptChunk(chunk) : chunk;
         offerSnapshot();
-        worker.advanceTime(3 * ELECTION_TIMEOUT); // This is shorter than the chunk timeout.
+        // Advance by less than the chunk timeout, so that no retry is caused by a timeout.
+        worker.advanceTime(3 * ELECTION_TIMEOUT);
         assertSnapshotReceivedIntact();
         assertThat(wire.transferredBytes).isGreaterThan(BYTES);
     }

@@ -139,7 +139,7 @@ final class SteppedNode {
         disk = new MemoryDisk();
     }
 
-    /** Stops a worker from running tasks until it is released. */
+    /** Stops a worker from running tasks until it is resumed. */
     void pause(String worker) {
         currentRun().worker(worker).isPaused = true;
     }
@@ -160,7 +160,7 @@ final class SteppedNode {
         return group().status();
     }
 
-    /** The members whose addresses the transport knows. */
+    /** Returns the IDs of the members whose addresses the transport knows. */
     Set<Long> peers() {
         return currentRun().peers;
     }
@@ -177,17 +177,17 @@ final class SteppedNode {
         return group().propose(TestCluster.addCommand(value)).toCompletableFuture();
     }
 
-    /** A linearizable read of all values. */
+    /** Starts a linearizable read of all applied values. */
     CompletableFuture<List<Long>> read() {
         return group().read(Consistency.LINEARIZABLE, this::values).toCompletableFuture();
     }
 
-    /** The synced part of the log, which a test may change while the node is down. */
+    /** Returns the synced part of the log, which a test may change while the node is down. */
     LogStore syncedLog() {
         return logs.openLog(disk, DIRECTORY + "/log", new Stores.LogSettings(0, 0, 0, 0, 0, 0));
     }
 
-    /** The configuration that is recorded for the beginning of the log. */
+    /** Reads the configuration that is stored for the start of the log. */
     Configuration configurationOnDisk() {
         try {
             return ConfigurationFile.forLogStart(disk, DIRECTORY)
@@ -393,7 +393,10 @@ final class SteppedNode {
             public void close() {}
         }
 
-        /** Files are replaced by a rename, so only renames and deletions are durable writes. */
+        /**
+         * A disk that can inject crashes. Files are replaced by a rename, so only renames and deletions count as
+         * durable writes.
+         */
         private final class CrashingDisk implements Disk {
             @Override
             public void rename(String from, String to) throws IOException {

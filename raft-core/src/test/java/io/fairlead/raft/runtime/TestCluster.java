@@ -208,7 +208,7 @@ final class TestCluster implements AutoCloseable {
         pollUntil(condition);
     }
 
-    /** Polls like {@link #await}, for tests that build their own nodes. */
+    /** Polls until the condition is true, for tests that build their own nodes. Fails after 60 s. */
     static void pollUntil(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {

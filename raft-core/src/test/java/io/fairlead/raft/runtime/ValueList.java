@@ -21,7 +21,7 @@ final class ValueList implements StateMachine<Long> {
     private long index;
     private SavedState saved;
 
-    /** Runs before each command. */
+    /** A test hook that runs before each command is applied. */
     Runnable beforeApply = () -> {};
 
     /** Whether every command is on disk as soon as it is applied. */
