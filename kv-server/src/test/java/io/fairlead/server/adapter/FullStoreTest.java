@@ -200,7 +200,7 @@ class FullStoreTest {
                                     .isBetween(200, 204));
 
             restarted.send(
-                    // Deletes live/1*.
+                    // Deletes the keys that start with "live/1" (the range is base64-encoded).
                     "POST", "/v3/kv/deleterange", "{\"key\":\"bGl2ZS8x\",\"range_end\":\"bGl2ZS8y\"}");
             overwrite(member, 1, 1, 200_000);
             assertThat(replica(member).alarms()).isEmpty();

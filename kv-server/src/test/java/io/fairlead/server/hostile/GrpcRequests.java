@@ -175,7 +175,7 @@ record GrpcRequests(String method, String token) {
                 token.isEmpty() ? new byte[0] : header("token", token));
     }
 
-    /** An HPACK literal whose name and value are shorter than 127 bytes. */
+    /** Encodes an HPACK literal header whose name and value are shorter than 127 bytes. */
     private static byte[] header(String name, String value) {
         return ascii("\0" + (char) name.length() + name + (char) value.length() + value);
     }

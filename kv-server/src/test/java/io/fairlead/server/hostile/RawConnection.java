@@ -38,7 +38,10 @@ final class RawConnection implements AutoCloseable {
         } while (offset < bytes.length && await(SelectionKey.OP_WRITE, timeout));
     }
 
-    /** Reads until {@code isComplete} accepts the text or the connection ends. Returns null on a timeout. */
+    /**
+     * Reads until {@code isComplete} accepts the text, 64 KiB have arrived, or the connection ends. Returns null on a
+     * timeout.
+     */
     String read(Predicate<String> isComplete, Duration timeout) throws IOException {
         StringBuilder text = new StringBuilder();
         ByteBuffer buffer = ByteBuffer.allocate(16 << 10);

@@ -46,7 +46,7 @@ record WebSocketRequests(String path, String token) {
         return frame(FINAL | TEXT, text);
     }
 
-    /** A frame below 64 KiB, with a mask of zeros. */
+    /** Encodes a WebSocket frame below 64 KiB, with a mask of zeros. */
     private static byte[] frame(int type, String payload) {
         byte[] length = payload.length() < 126
                 ? new byte[] {(byte) (MASKED | payload.length())}

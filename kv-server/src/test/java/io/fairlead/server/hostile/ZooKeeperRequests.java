@@ -61,7 +61,7 @@ record ZooKeeperRequests(int code, boolean isRoot) {
         return join(handshake(), repeat(lengthPrefixed(int32(1), int32(code), string("/large"), rest), 30));
     }
 
-    /** Pipelined reads without a watch, for a session that is already open. */
+    /** Returns pipelined read requests without a watch, for a session that is already open. */
     byte[] pipelinedReads(String path, int times) {
         return repeat(lengthPrefixed(int32(1), int32(code), string(path), new byte[1]), times);
     }

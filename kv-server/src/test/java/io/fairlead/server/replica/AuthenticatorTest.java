@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The outcomes of a password check, as etcd's API, HTTP Basic authentication and Nacos's login report them. */
+/** Tests how etcd's API, HTTP Basic authentication and Nacos's login report the outcome of a password check. */
 class AuthenticatorTest {
     @TempDir
     Path directory;

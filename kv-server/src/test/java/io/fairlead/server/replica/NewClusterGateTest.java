@@ -100,7 +100,7 @@ class NewClusterGateTest {
             Replica replica = first.replica();
             var written =
                     replica.write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance());
-            // A ZooKeeper session starts with such a write, and a Nacos registration with such a read.
+            // A ZooKeeper session starts with a lease grant, and a Nacos registration with a linearizable read.
             var levelAtWrite = replica.write(
                             Caller.SERVER,
                             KvCommand.Kind.LEASE_GRANT,

@@ -96,7 +96,10 @@ class BlockingQueryTimeoutTest {
 
     private record Responses(WebResponse before, WebResponse after) {}
 
-    /** Holds back the task that times out a query until {@code write} has been applied. */
+    /**
+     * Runs a blocking query and delays its timeout until {@code write} is applied. Returns the responses from before
+     * and after the write.
+     */
     private Responses writeDuringQueryTimeout(String path, Runnable write) throws InterruptedException {
         WebResponse before = get(path, Map.of()).join();
         CompletableFuture<WebResponse> blocked = get(path, Map.of("index", "" + index(before), "wait", "1ns"));

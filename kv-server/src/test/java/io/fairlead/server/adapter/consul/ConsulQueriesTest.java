@@ -65,7 +65,7 @@ class ConsulQueriesTest {
                 .isEqualTo(400);
     }
 
-    /** The Kratos framework needs this: it registers one check for HTTP and one for gRPC. */
+    /** The Kratos framework needs several checks per service: it registers one for HTTP and one for gRPC. */
     @Test
     void all_checks_of_a_service_are_run() throws IOException {
         try (ServerSocket first = new ServerSocket(0, 500, InetAddress.getLoopbackAddress())) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Generates the metrics reference from a member's {@code /metrics}, and checks that the manual contains the same page.
  *
  * <p>A member exports every metric from its start, except those of the health checks and of the v2 API, which need a
- * request. So the page does not depend on timing. The same cluster shows that the values under etcd's names are real.
+ * request. So the page does not depend on timing. Further tests check the values of the metrics that have etcd's names.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MetricsReferenceTest {

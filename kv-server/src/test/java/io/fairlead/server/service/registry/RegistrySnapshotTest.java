@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RegistrySnapshotTest {
-    /** An instance as the server stores it, with a lease and three metadata entries. */
+    /** Returns a typical instance as the server stores it, with a lease and three metadata entries. */
     static RegisteredInstance typicalInstance(int service, int number) {
         String host = "10." + (number >> 16) + "." + ((number >> 8) & 255) + "." + (number & 255);
         String json = """

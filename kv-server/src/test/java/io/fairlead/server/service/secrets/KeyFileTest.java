@@ -17,7 +17,7 @@ class KeyFileTest {
     private static final DocumentId ORDERS = new DocumentId("public", "DEFAULT_GROUP", "orders.yml");
     private static final DocumentId BILLING = new DocumentId("public", "DEFAULT_GROUP", "billing.yml");
 
-    /** "s3cret", from Spring Security's {@code Encryptors.text("old-key", "deadbeef")}. */
+    /** The text "s3cret", encrypted with Spring Security's {@code Encryptors.text("old-key", "deadbeef")}. */
     private static final String FROM_SPRING = "5127eb73e88696a4068403530b1f775a1ceb7dcfa27f39257ed67157c1c4f1b7";
 
     @TempDir
